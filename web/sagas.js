@@ -103,7 +103,7 @@ function adviceBanner(saga) {
   const named = (...repairs) => repairs.filter((each) => offered.includes(each)).map(({ label }) => `“${label}”`).join(' or ');
   const undoFailed = saga.stuck_reason === 'undo_failed';
   const buttons = {
-    'saga retry-step': named(RETRY_UNDO) || named(RETRY, RERUN),
+    'saga retry': named(RETRY_UNDO) || named(RETRY, RERUN),
     'saga skip-step': named(undoFailed ? UNDONE : SKIP),
     'saga answer': named(UNDONE) || named(DONE, REFUSED),
     'saga answer --value': named(REPLACE),

@@ -7,8 +7,6 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "cli/json_text.hpp"
-
 namespace postrider::cli {
 namespace {
 
@@ -57,7 +55,7 @@ class CommandLine {
  public:
   CommandLine(const Endpoint& endpoint, const admin::Principal& principal)
       : endpoint_(endpoint), words_(admin::split("postrider " + endpoint.command, ' ')) {
-    if (has_option(endpoint, "format")) words_.emplace_back("--format=json");
+    words_.emplace_back("--format=json");
     if (has_option(endpoint, "operator")) words_.push_back("--operator=" + principal.name);
   }
 
@@ -149,17 +147,18 @@ Result<ParsedCommand> options_for(const Endpoint& endpoint, const admin::Request
   return line.parse();
 }
 
-admin::Response success(const Endpoint& endpoint, std::string output) {
-  if (has_option(endpoint, "format")) return {200, "application/json", std::move(output)};
-  if (output.ends_with('\n')) output.pop_back();
-  return {200, "application/json", printed({{"message", output}})};
+/// A command that did only a part of its work says so in its output.
+std::string reason_in(const Transcript& transcript) {
+  if (!transcript.complaints.empty()) return transcript.complaints;
+  const auto output = Json::parse(transcript.output, nullptr, false);
+  return output.is_object() ? output.value("message", transcript.output) : transcript.output;
 }
 
 admin::Response response_for(const Endpoint& endpoint, ExitCode code, Transcript transcript) {
   switch (code) {
     case ExitCode::ok:
     case ExitCode::exceeded:
-      return success(endpoint, std::move(transcript.output));
+      return {200, "application/json", std::move(transcript.output)};
     case ExitCode::usage:
       return admin::problem(400, transcript.complaints);
     case ExitCode::permission:
@@ -169,9 +168,7 @@ admin::Response response_for(const Endpoint& endpoint, ExitCode code, Transcript
                                           : admin::problem(422, transcript.complaints);
     case ExitCode::unavailable:
     case ExitCode::temporary:
-      // A command that did only a part of its work says so in its output.
-      return admin::problem(
-          503, transcript.complaints.empty() ? transcript.output : transcript.complaints);
+      return admin::problem(503, reason_in(transcript));
     default:
       return admin::problem(500, transcript.complaints);
   }

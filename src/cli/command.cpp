@@ -5,6 +5,9 @@
 #include "admin/http.hpp"
 #include "cli/command_tree.hpp"
 #include "cli/guesses.hpp"
+#include "cli/table.hpp"
+#include "config/warnings.hpp"
+#include "values/type_pattern.hpp"
 
 namespace postrider::cli {
 
@@ -16,6 +19,18 @@ Flag Flag::between(Bounds bounds) {
 Flag Flag::one_of(const std::set<std::string>& words) {
   option_->transform([words](const std::string& word) { return own_term(word, words); });
   return Flag(option_->check(CLI::IsMember(words).description("")));
+}
+
+Flag Flag::type_pattern() {
+  return Flag(option_->check([](const std::string& pattern) -> std::string {
+    if (pattern.empty()) return {};  // Each command decides whether that is a filter.
+    const auto misspelt = config::check_pattern_spelling("", pattern);
+    if (misspelt && misspelt->severity == FindingSeverity::error) {
+      return "the value is not one event type or pattern. Give a type such as order.placed, a "
+             "prefix such as order.*, or *.";
+    }
+    return harmless(type_pattern_fault(pattern).value_or(""));
+  }));
 }
 
 Flag Flag::required() {

@@ -40,6 +40,8 @@ class Flag {
   Flag required();
   Flag between(Bounds bounds);
   Flag one_of(const std::set<std::string>& words);
+  /// Refuses what a route would refuse as a pattern of event types.
+  Flag type_pattern();
   /// Takes one value each time that it is given.
   Flag repeatable();
   /// Takes exactly one value, although it is stored in a list.
@@ -101,6 +103,12 @@ class Command {
   void add_to();
   void add_format(bool& json);
   void add_operator(std::string& reason, std::string& name);
+  /// Adds --type. Compare its value with `type_matches`, in C++ or in SQL.
+  template <class Value>
+  Flag add_type_filter(Value& value) {
+    return option("--type", "TYPE", value, "Filter by type, or by a pattern such as order.*")
+        .type_pattern();
+  }
   /// Adds --since and --until. `what` names the time that they apply to, such as "Written".
   void add_time_window(std::string& since, std::string& until, const std::string& what);
 

@@ -9,7 +9,7 @@ ExitCode exit_code_of(ErrorCode code) noexcept {
     case ErrorCode::already_exists:
     case ErrorCode::key_reused:
       return ExitCode::data;
-    case ErrorCode::not_found:  // the database; a missing dead letter is the command's own answer
+    case ErrorCode::not_found:  // the database; `Failure` tells an unknown id or name from that
     case ErrorCode::unavailable:
     case ErrorCode::primary_not_writable:
       return ExitCode::unavailable;

@@ -77,15 +77,6 @@ CliResult<T> about(std::string_view subject, AnyResult<T> given) {
   return result;
 }
 
-/// For a lookup of what the user has named, where `not_found` does not mean a missing database.
-template <class T>
-CliResult<T> not_found_as_bad_input(Result<T> given) {
-  const bool is_missing = !given && given.error().code == ErrorCode::not_found;
-  CliResult<T> result(std::move(given));
-  if (is_missing) result.error().code = ExitCode::data;
-  return result;
-}
-
 }  // namespace postrider::cli
 
 namespace postrider {

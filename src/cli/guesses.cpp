@@ -23,7 +23,8 @@ constexpr auto synonyms = std::to_array<Synonym>({{"running", "dispatched"},
                                                   {"succeeded", "completed"},
                                                   {"done", "completed"},
                                                   {"dead", "failed"},
-                                                  {"canceled", "cancelled"}});
+                                                  {"canceled", "cancelled"},
+                                                  {"retry-step", "retry"}});
 
 std::vector<const CLI::App*> commands_below(const CLI::App& command) {
   return command.get_subcommands([](const CLI::App*) { return true; });
@@ -97,6 +98,8 @@ std::string unknown_option(const CLI::App& command, const std::string& word) {
 std::vector<std::string> respell(std::vector<std::string> words, const CommandTree& tree) {
   const bool wants_help = words.size() > 1 && words[1] == "help";
   if (wants_help) words.erase(words.begin() + 1);
+  if (words.size() > 2 && words[1].starts_with("saga") && words[2] == "retry-step")
+    words[2] = "retry";
   if (words.size() > 1) {
     const auto* command = command_named(tree.app, words[1]);
     if (const auto* group = command == nullptr ? group_named_in_plural(tree, words[1]) : nullptr) {

@@ -13,6 +13,13 @@ std::string printed(const Json& document) {
   return harmless_json(document.dump(2, ' ', false, Json::error_handler_t::replace)) + "\n";
 }
 
+std::string text_or_json(bool json, std::string text, Json fields) {
+  if (!json) return text;
+  if (text.ends_with('\n')) text.pop_back();
+  fields["message"] = std::move(text);
+  return printed(fields);
+}
+
 Json json_if(const std::optional<Timestamp>& time) {
   return time ? Json(observe::time_text(*time)) : Json(nullptr);
 }

@@ -74,9 +74,7 @@ Json success_of(const Endpoint& endpoint) {
     response["content"][admin::event_stream_type] = Json::object();
   if (endpoint.kind != Endpoint::Kind::command) return response;
   response["description"] =
-      command_help().at(endpoint.command).options.contains("format")
-          ? fmt::format("The output of `postrider {} --format json`", endpoint.command)
-          : "An object whose `message` says what was done";
+      fmt::format("The output of `postrider {} --format json`", endpoint.command);
   return response;
 }
 

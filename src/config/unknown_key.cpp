@@ -26,7 +26,7 @@ std::string key_advice(const Entry& entry) {
                          many ? "[[" + key.section + "]]" : "[" + key.section + "]");
     }
   }
-  return "Remove it, or look it up in docs/reference/configuration.md.";
+  return "Remove it. `postrider config show` then lists the keys.";
 }
 
 }  // namespace

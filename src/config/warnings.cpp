@@ -79,7 +79,7 @@ std::string variable_advice(std::string_view name, const std::vector<std::string
     if (in_table != endings.end()) near = *in_table;
   }
   return near ? fmt::format("Did you mean {}{}?", variable_prefix, *near)
-              : "Remove it, or look up its name in docs/reference/configuration.md.";
+              : "Remove it. `postrider config show` lists the settings.";
 }
 
 }  // namespace

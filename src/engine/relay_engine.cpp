@@ -114,6 +114,8 @@ Result<PassReport> RelayEngine::run_once() {
 }
 
 Result<DrainReport> RelayEngine::drain(std::optional<std::size_t> max_passes) {
+  // This much may be the lead of a writer's clock, which must not leave its event behind.
+  constexpr milliseconds due_soon{1000};
   DrainReport drain;
   bool was_quiet = false;
   while (!stop_requested_ && (!max_passes || drain.passes < *max_passes)) {
@@ -125,7 +127,8 @@ Result<DrainReport> RelayEngine::drain(std::optional<std::size_t> max_passes) {
     // A delivery that was stored behind another, or that stood behind a new dead letter, may be
     // due by now. Only the next pass can tell.
     const bool may_be_due = report.parked > 0 || (report.due > 0 && report.failed > 0);
-    const bool looks_done = !report.more && report.waiting == 0 && !report.next_due_in &&
+    const bool is_due_soon = report.next_due_in && *report.next_due_in <= due_soon;
+    const bool looks_done = !report.more && report.waiting == 0 && !is_due_soon &&
                             report.paused_routes.empty() && report.foreign.empty();
     // Another process may still be reading events for our routes, so it gets one pause to do so.
     const bool stays_quiet = std::exchange(was_quiet, sent_nothing) && sent_nothing;

@@ -26,7 +26,7 @@ inline constexpr std::string_view event_columns =
     THEN substr(e.headers, 1, 4096) END)";
 
 // An empty parameter switches its condition off; see event_filter.hpp.
-inline constexpr std::string_view event_filter = R"((:type = '' OR e.type = :type)
+inline constexpr std::string_view event_filter = R"((:type = '' OR {type_matches :type})
   AND (
     :aggregate_id = ''
     OR (e.aggregate_id = :aggregate_id AND e.aggregate_type = :aggregate_type))
@@ -97,7 +97,7 @@ inline constexpr std::string_view job_conditions = R"(d.event_seq >= :low
         AND (
           length(:key) = 0 OR d.unique_key = :key OR d.serial_key = :key OR e.aggregate_id = :key
           OR (e.aggregate_type = :key_type AND e.aggregate_id = :key_id))
-        AND (length(:type) = 0 OR e.type = :type)
+        AND (length(:type) = 0 OR {type_matches :type})
         AND (length(:header) = 0 OR {find}(e.headers, :header) > 0)
         AND (
           length(:payload) = 0
@@ -144,7 +144,6 @@ inline constexpr auto all = std::to_array<store::Placeholder>({
     // No queue has a space. MariaDB builds no index on a long column of a subquery.
     {"{queue_and_key}", "(@.queue || ' ' || @.serial_key)", "(@.queue || ' ' || @.serial_key)",
      "CAST(sha2(concat(@.queue, ' ', @.serial_key), 224) AS BINARY(56))"},
-    {"{find}", "instr", "strpos", "instr"},
     {"{find_in_bytes}", "instr(e.payload_bytes, CAST(@ AS BLOB))",
      "position(convert_to(@, 'UTF8') IN e.payload_bytes)", "instr(e.payload_bytes, @)"},
     {"{carries_job}", carries_job, carries_job, carries_job},

@@ -62,6 +62,7 @@ postrider_library(values
     target_state.cpp
     trace_scope.cpp
     unplanned_end.hpp
+    type_pattern.hpp
     typed_event.cpp
     webhook.cpp
     task_bytes.hpp

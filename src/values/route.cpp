@@ -9,6 +9,7 @@
 #include "values/job_check.hpp"
 #include "values/parse_word.hpp"
 #include "values/subscriber.hpp"
+#include "values/type_pattern.hpp"
 
 namespace postrider {
 namespace {
@@ -28,10 +29,6 @@ constexpr milliseconds most_retry_delay = std::chrono::hours(24 * 30);
 constexpr milliseconds least_timeout{100};
 constexpr milliseconds most_timeout = std::chrono::hours(1);
 
-bool is_prefix_pattern(std::string_view pattern) {
-  return pattern.ends_with(".*");
-}
-
 void check_route_name(std::vector<std::string>& faults, const std::string& name) {
   if (is_plain_name(name)) return;
   faults.push_back(fmt::format(
@@ -39,34 +36,16 @@ void check_route_name(std::vector<std::string>& faults, const std::string& name)
       name));
 }
 
-bool covers(std::string_view pattern, std::string_view type) noexcept {
-  if (pattern == "*") return true;
-  if (!is_prefix_pattern(pattern)) return pattern == type;
-  pattern.remove_suffix(1);  // "order.*" keeps its dot: "order." begins "order.placed"
-  return type.size() > pattern.size() && type.starts_with(pattern);
-}
-
 // Read as a type, "order.*" is covered by whatever covers all that it covers itself.
 bool overlap(std::string_view one, std::string_view other) noexcept {
-  return covers(one, other) || covers(other, one);
-}
-
-void check_pattern(std::vector<std::string>& faults, std::string_view pattern) {
-  const auto star = pattern.find('*');
-  const bool sound = pattern == "*" || (is_prefix_pattern(pattern) && pattern.size() > 2 &&
-                                        star == pattern.size() - 1);
-  if (pattern.empty() || (star != std::string_view::npos && !sound)) {
-    faults.push_back(
-        fmt::format("the event pattern '{}' cannot be used. Give a type such as "
-                    "order.placed, a prefix such as order.*, or *.",
-                    pattern));
-  }
+  return type_matches(one, other) || type_matches(other, one);
 }
 
 void check_events(std::vector<std::string>& faults, const std::vector<std::string>& events) {
   if (events.empty()) faults.emplace_back("events is empty. Give at least one pattern, or \"*\".");
-  for (const auto& pattern : events)
-    check_pattern(faults, pattern);
+  for (const auto& pattern : events) {
+    if (auto fault = type_pattern_fault(pattern)) faults.push_back(*std::move(fault));
+  }
 }
 
 struct HeaderCondition {
@@ -170,6 +149,24 @@ void check_publish_route(std::vector<std::string>& faults, const Route& route) {
 }
 
 }  // namespace
+
+bool type_matches(std::string_view pattern, std::string_view type) noexcept {
+  if (pattern == "*") return true;
+  if (!pattern.ends_with(".*")) return pattern == type;
+  pattern.remove_suffix(1);  // "order.*" keeps its dot: "order." begins "order.placed"
+  return type.size() > pattern.size() && type.starts_with(pattern);
+}
+
+std::optional<std::string> type_pattern_fault(std::string_view pattern) {
+  const auto star = pattern.find('*');
+  const bool is_prefix = pattern.ends_with(".*") && star > 1 && star == pattern.size() - 1;
+  if (pattern == "*" || is_prefix || (!pattern.empty() && star == std::string_view::npos))
+    return std::nullopt;
+  return fmt::format(
+      "the event pattern '{}' cannot be used. Give a type such as order.placed, a prefix such as "
+      "order.*, or *.",
+      pattern);
+}
 
 std::string_view to_string(Order order) noexcept {
   switch (order) {
@@ -276,7 +273,7 @@ bool conflict(const Route& one, const Route& other) noexcept {
 
 bool matches(const Route& route, std::string_view type) noexcept {
   return std::any_of(route.events.begin(), route.events.end(),
-                     [&](std::string_view pattern) { return covers(pattern, type); });
+                     [&](std::string_view pattern) { return type_matches(pattern, type); });
 }
 
 bool matches(const Route& route, const Event& event) noexcept {

@@ -125,7 +125,7 @@ DIFFERENCES = [
     Difference("fails_and_skips", "saga", None,
                "Only an operator or the saga's own code skips a step."),
     Difference("fails_and_halts", "saga", Promise(STUCK_SAGA, "a2 a3", "a1 a2 a3"),
-               "A failed step is a state of its saga, which `saga retry-step` repairs."),
+               "A failed step is a state of its saga, which `saga retry` repairs."),
     Difference("returns_at_a_stop", "saga", None,
                "A step is not asked to stop with its process. What it returns is its result."),
     Difference("lacks_a_dependency_for_an_hour", "saga", Promise(STUCK_SAGA, "a2", "a1 a2"),

@@ -46,7 +46,7 @@ class LaterSteps:
         self.cli("migrate", self.ELSEWHERE)
         for command in ["migrate"], *DAEMONS:
             self.assertIn(self.NAMED_AS, self.cli(*command, code=78))
-        self.assertIn("applied 001", self.cli("migrate", "--second-set"))
+        self.assertIn("The tables are ready", self.cli("migrate", "--second-set"))
         self.assertEqual(self.cli("migrate"), "The tables are up to date.\n")
 
 
@@ -62,7 +62,7 @@ class Postgres(LaterSteps, empty_databases.Postgres):
         self.assertIn("in the schema clinic with the prefix a_", self.cli("migrate", "--prefix=a_", code=78))
         self.query("CREATE SCHEMA own")
         for name in "--prefix=b_", "--schema=public", f"--store={self.shell[1]}?options=-csearch_path%3Down":
-            self.assertIn("applied 001", self.cli("migrate", name))
+            self.assertIn("The tables are ready", self.cli("migrate", name))
 
     def test_the_last_step_of_0_3_0_cannot_be_rolled_back_underneath_later_ones(self):
         self.cli("migrate")

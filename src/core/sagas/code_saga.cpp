@@ -23,7 +23,7 @@ Error already_ended(const SagaInstance& instance) {
       std::string("the saga is ").append(to_string(instance.state)) + " and cannot be changed.";
   if (const auto& parent = instance.progress.parent; parent && is_undone(instance.state)) {
     message += " If its parent " + parent->saga_id +
-               " has passed its pivot, `saga retry-step` on the parent runs it again.";
+               " has passed its pivot, `saga retry` on the parent runs it again.";
   }
   return repair_refused(std::move(message), "too_late");
 }

@@ -5,6 +5,7 @@ postrider_feature(common
     error_view.hpp error_view.cpp
     fields.hpp fields.cpp
     halted_keys.hpp halted_keys.cpp
+    named_ids.hpp named_ids.cpp
     paging.hpp paging.cpp
     readers.hpp readers.cpp
     route_lookup.hpp route_lookup.cpp

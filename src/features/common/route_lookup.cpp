@@ -66,6 +66,17 @@ Result<FoundRoute> find_route(const runtime::Session& session, const std::string
                "there is no " + kinds + " '" + harmless(name) + "'. " + advice, "cli", ""};
 }
 
+Result<void> check_route_exists(const runtime::Session& session, const std::string& name) {
+  // No configuration has the routes of enqueued jobs and of unrouted events.
+  if (name.empty() || name.starts_with('@') || name == "unrouted") return {};
+  const auto found = find_route(session, name);
+  if (found) return {};
+  for (const auto& retired : {name, subscriber_route_name(name)}) {
+    if (POSTRIDER_TRY(has_left_work(session, retired))) return {};
+  }
+  return found.error();
+}
+
 // A subscriber that has replaced a route of its name must not hide what that route has left.
 Result<std::string> route_name_of(const runtime::Session& session, const std::string& name) {
   if (name.empty() || name.starts_with(subscriber_prefix) || name.starts_with('@')) return name;

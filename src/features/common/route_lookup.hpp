@@ -26,6 +26,11 @@ struct FoundRoute {
 [[nodiscard]] Result<FoundRoute> find_route(const runtime::Session& session,
                                             const std::string& name);
 
+/// Fails as `find_route` does, unless `name` is empty, or is that of a retired route which is
+/// paused or has work left.
+[[nodiscard]] Result<void> check_route_exists(const runtime::Session& session,
+                                              const std::string& name);
+
 /// Returns the name under which the work of `name` is stored, for commands that also serve retired
 /// routes. An unknown name stays as it is.
 [[nodiscard]] Result<std::string> route_name_of(const runtime::Session& session,

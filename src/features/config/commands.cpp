@@ -20,6 +20,7 @@ void add_init(Command app) {
   init.option("--config", "FILE", app.database().config,
               "File to create [default: postrider.toml]");
   init.flag("--force", chosen.force, "Overwrite the file if it exists");
+  init.add_format(chosen.json);
 }
 
 void add_config(Command app) {

@@ -14,6 +14,7 @@ struct InitOptions {
   std::string store = "sqlite:app.db";
   std::string to = "file:events.jsonl";
   bool force = false;
+  bool json = false;
 };
 
 struct ConfigOptions {

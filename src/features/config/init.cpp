@@ -5,7 +5,9 @@
 #include <system_error>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
+#include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "config/store_url.hpp"
 #include "core/routes/places.hpp"
@@ -155,7 +157,8 @@ CommandResult run_init(const Call<InitOptions>& options, Console& console) {
     return Failure(ExitCode::io, fmt::format("{} cannot be written: {}. Check the directory.", path,
                                              std::generic_category().message(errno)));
   }
-  console.print(fmt::format("Wrote {}. Next: postrider migrate\n", path));
+  console.print(text_or_json(init.json, fmt::format("Wrote {}. Next: postrider migrate\n", path),
+                             {{"file", path}}));
   warn_of_unused_database_url(init, console);
   warn_of_taken_name(path, console);
   return ExitCode::ok;

@@ -9,7 +9,7 @@ using admin::Role;
 
 void add_dead_filter(Command app, DeadOptions& chosen, std::int64_t most, const char* limit) {
   app.option("--route", "NAME", chosen.route, "Filter by route");
-  app.option("--type", "TYPE", chosen.type, "Filter by event type");
+  app.add_type_filter(chosen.type);
   app.option("--code", "CODE", chosen.code, "Filter by failure code");
   app.yes_or_no("--ambiguous", chosen.ambiguous,
                 "Filter by whether the message may have arrived despite the failure");

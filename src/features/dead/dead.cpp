@@ -14,6 +14,7 @@
 #include "config/typed_text.hpp"
 #include "features/common/fields.hpp"
 #include "features/common/halted_keys.hpp"
+#include "features/common/named_ids.hpp"
 #include "features/common/route_lookup.hpp"
 #include "features/common/time_window.hpp"
 #include "features/dead/commands.hpp"
@@ -377,8 +378,6 @@ class LettersChange final : public BulkChange {
     const auto done = fmt::format("{} {}", change_.done, counted_letters(changed_));
     if (end == BulkEnd::no_match) {
       print("No dead letters match.\n");
-      if (!options_.ids.empty() && !options_.json && !session_.settings().pool.serves_many_stores)
-        console_.note("Use the ids that `postrider dead list` shows, not the ids of events.\n");
     } else if (end == BulkEnd::dry_run) {
       print("");
     } else if (end == BulkEnd::complete) {
@@ -463,7 +462,12 @@ CommandResult run_change(const DeadLetterChange& change, const Call<DeadOptions>
     return all.open_loaded(Needs::store, console).error();
   if (all.has_many_stores() && !dead.yes && !dead.dry_run)
     return confirm_for_all_stores(change, dead, filter, all, console);
-  const auto run = [&](const Session& session, Console& own) {
+  const auto run = [&](const Session& session, Console& own) -> CommandResult {
+    // Of many stores, only one has the id.
+    if (options.api_caller.empty() && !all.has_many_stores()) {
+      POSTRIDER_TRY(check_ids_exist(session, dead.ids, "dead list"));
+      POSTRIDER_TRY(check_route_exists(session, dead.route.value_or("")));
+    }
     return LettersChange(change, dead, filter, session, own).run();
   };
   return for_every_store(all, {.json = dead.json}, console, if_usable(run));
@@ -479,6 +483,8 @@ CommandResult list_letters(const Call<DeadOptions>& options, const DeadFilter& f
   ++one_more.limit;
   auto letters =
       POSTRIDER_TRY(letters_in_window(*session.backend().operations(), one_more, window, session));
+  if (options.api_caller.empty() && !session.settings().pool.serves_many_stores)
+    POSTRIDER_TRY(check_route_exists(session, filter.route.value_or("")));
   std::string next;
   if (letters.size() > filter.limit) {
     letters.pop_back();

@@ -16,7 +16,7 @@ void add_event_filters(Command events, EventsOptions& chosen) {
                 "Search for an id, sequence number, aggregate, type or header value");
   events.option("--id", "UUID", chosen.id, "Filter by event id");
   events.option("--seq", "SEQ", chosen.seq, "Filter by sequence number").between({1, INT64_MAX});
-  events.option("--type", "TYPE", chosen.type, "Filter by event type");
+  events.add_type_filter(chosen.type);
   events.option("--aggregate", "TYPE/ID", chosen.aggregate, "Filter by aggregate");
   events.option("--header", "NAME=VALUE", chosen.header, "Filter by header value");
   events.choice("--state", "unrouted|routed|held", chosen.state, "Filter by state");
@@ -37,6 +37,7 @@ Command add_delivery_change(Command deliveries, const std::string& name,
   auto& chosen = deliveries.flags<DeliveriesOptions>();
   change.option("id", "ID", chosen.id, "The delivery's id").required();
   change.add_operator(chosen.reason, chosen.operator_name);
+  change.add_format(chosen.json);
   change.add_database();
   return change;
 }
@@ -92,6 +93,7 @@ void add_emit(Command app) {
   emit.refuses([&chosen] {
     return !chosen.jsonl && chosen.type.empty() ? "emit needs --type or --jsonl" : "";
   });
+  emit.add_format(chosen.json);
   emit.add_database();
 }
 

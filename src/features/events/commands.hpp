@@ -15,6 +15,7 @@ namespace postrider::cli {
 
 struct EmitOptions : EventOptions {
   bool jsonl = false;
+  bool json = false;
   std::int64_t from_line = 1;
   std::optional<std::string> key;  ///< "SCOPE/KEY"
 };

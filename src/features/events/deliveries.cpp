@@ -93,8 +93,9 @@ Result<bool> check_pending(Tables& tables, const std::string& id, PendingChange 
   const auto& [status, kind, available_at] = found.front();
   const bool discards = change == PendingChange::discard;
   if (status == "failed") {
-    return change_refused(fmt::format("this is a dead letter. Run `postrider dead {} {}`.",
-                                      discards ? "discard" : "retry", id));
+    const auto* const retry = kind == "job" ? "job retry" : "dead retry";
+    return change_refused(fmt::format("this is a dead letter. Run `postrider {} {}`.",
+                                      discards ? "dead discard" : retry, id));
   }
   if (status == "held") {
     if (discards) return true;
@@ -102,8 +103,9 @@ Result<bool> check_pending(Tables& tables, const std::string& id, PendingChange 
         "no subscriber and no route matches this event. Add one, or discard the delivery.");
   }
   if (kind == "job") {
-    return change_refused(
-        fmt::format("this is a job. Use `postrider job {}`.", discards ? "cancel" : "reschedule"));
+    return change_refused(discards ? "this is a job. Use `postrider job cancel`."
+                                   : "this is a job. Use `postrider job retry` after a failure, or "
+                                     "`postrider job reschedule`.");
   }
   if (status != "pending") {
     return change_refused(
@@ -152,7 +154,8 @@ CommandResult run_pending_change(PendingChange change, fmt::format_string<std::s
   const Operator who{operator_name(chosen.operator_name), chosen.reason};
   POSTRIDER_TRY(change_pending(*session.backend().database(), DeliveryId(id), change, who,
                                session.deadline()));
-  console.print(fmt::format(done, id.to_string()));
+  console.print(
+      text_or_json(chosen.json, fmt::format(done, id.to_string()), {{"id", id.to_string()}}));
   return ExitCode::ok;
 }
 
@@ -170,6 +173,8 @@ CommandResult run_deliveries(const Call<DeliveriesOptions>& options, Console& co
       page_in_window(window, &DeliveryPage::deliveries, filter, [&](const DeliveryFilter& next) {
         return operations->deliveries(next, std::nullopt, session.deadline());
       }));
+  if (page.deliveries.empty() && !page.next && !filter.after && options.api_caller.empty())
+    POSTRIDER_TRY(check_route_exists(session, options.flags.route));
   if (options.flags.json) {
     console.print(page_json(page));
     return ExitCode::ok;

@@ -2,12 +2,14 @@
 #include <iostream>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "base/try.hpp"
 #include "cli/api_call.hpp"
 #include "cli/given.hpp"
 #include "cli/given_event.hpp"
 #include "cli/input_lines.hpp"
+#include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "features/events/commands.hpp"
@@ -46,8 +48,8 @@ Result<EventId> write_one(const NewEvent& event, const std::optional<std::string
 
 CommandResult emit_one(const EmitOptions& options, const Session& session, Console& console) {
   const auto event = POSTRIDER_TRY(event_of(options));
-  const auto id = POSTRIDER_TRY(write_one(event, options.key, session));
-  console.print(id.value().to_string() + "\n");
+  const auto id = POSTRIDER_TRY(write_one(event, options.key, session)).value().to_string();
+  console.print(text_or_json(options.json, id + "\n", {{"id", id}}));
   return ExitCode::ok;
 }
 
@@ -80,17 +82,18 @@ class LineEmitter {
   LineEmitter(const Session& session, Console& console)
       : session_(session), console_(console), store_(session.backend().store()) {}
 
-  CommandResult run(std::int64_t from_line) {
+  CommandResult run(const EmitOptions& options) {
     InputLines input(std::cin, most_line_bytes);
     for (auto line = input.next(); !line || line->has_value(); line = input.next()) {
       line_ = input.number();
       if (!line) return at_fault(line.error());
-      if (line_ < from_line) continue;
+      if (line_ < options.from_line) continue;
       POSTRIDER_TRY(take(line->value_or("")));
     }
     POSTRIDER_TRY(flush());
     console_.end_progress();
-    console_.print(counted(written_, "event") + " written.\n");
+    console_.print(text_or_json(options.json, counted(written_, "event") + " written.\n",
+                                {{"written", written_}}));
     return ExitCode::ok;
   }
 
@@ -180,7 +183,7 @@ class LineEmitter {
 
 CommandResult run_emit(const Call<EmitOptions>& options, Console& console) {
   const auto session = POSTRIDER_TRY(open_session(options, console));
-  if (options.flags.jsonl) return LineEmitter(session, console).run(options.flags.from_line);
+  if (options.flags.jsonl) return LineEmitter(session, console).run(options.flags);
   return emit_one(options.flags, session, console);
 }
 

@@ -5,6 +5,7 @@
 
 #include "store/common/headers_codec.hpp"
 #include "store/common/sql_names.hpp"
+#include "values/type_pattern.hpp"
 
 namespace postrider::inspect {
 namespace {
@@ -207,7 +208,7 @@ class EventScan {
   }
 
   Result<bool> is_match(const EventSummary& event, const std::string& header_prefix) {
-    if ((query_.type && event.type != *query_.type) ||
+    if ((query_.type && !type_matches(*query_.type, event.type)) ||
         (query_.aggregate && event.aggregate != query_.aggregate) ||
         (query_.state && event.state != *query_.state)) {
       return false;

@@ -15,9 +15,11 @@
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "config/warnings.hpp"
 #include "features/common/saga_work.hpp"
 #include "features/events/commands.hpp"
 #include "features/events/held_events.hpp"
+#include "values/type_pattern.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -46,9 +48,19 @@ class HeldDiscard final : public BulkChange {
         seqs_.push_back(event.seq);
         if (seqs_.size() == max_discarded_events) return seqs_.size();
       }
-      if (std::ssize(page) < held_events_per_read) return seqs_.size();
+      if (std::ssize(page) < held_events_per_read) break;
       console_.progress(fmt::format("Counting: {} so far", counted(found_.total(), "event")));
     }
+    // Events are often held because their type is misspelt, so only a search can refuse one.
+    for (const auto& pattern : flags_.types) {
+      const auto misspelt = config::check_pattern_spelling("", pattern);
+      const bool is_mistake =
+          type_pattern_fault(pattern) || (misspelt && misspelt->severity == FindingSeverity::error);
+      if (is_mistake && found_.total() == 0)
+        return bad_input(
+            "no held event has this --type. Give a type, or a prefix such as order.*.");
+    }
+    return static_cast<std::size_t>(found_.total());
   }
 
   [[nodiscard]] std::string question() const override {

@@ -35,8 +35,9 @@ Reason blocked_by(const Blocker& blocker, Reason reason) {
   return reason;
 }
 
-std::vector<std::string> dead_letter_commands(const std::string& id) {
-  return {"postrider dead retry " + id, "postrider dead discard " + id};
+std::vector<std::string> dead_letter_commands(const std::string& id, bool is_job) {
+  return {(is_job ? "postrider job retry " : "postrider dead retry ") + id,
+          "postrider dead discard " + id};
 }
 
 /// Returns " (detail)", or nothing if `detail` is empty.
@@ -44,13 +45,13 @@ std::string in_brackets(const std::string& detail) {
   return detail.empty() ? "" : " (" + detail + ")";
 }
 
-Reason behind(const Blocker& head) {
+Reason behind(const Blocker& head, bool is_job = false) {
   if (head.status == "failed") {
     return blocked_by(head, {"behind_dead_letter",
                              fmt::format("It waits behind dead letter {} of the earlier event {}, "
                                          "which failed with {}.",
                                          head.delivery_id, head.seq, head.failure_code),
-                             dead_letter_commands(head.delivery_id)});
+                             dead_letter_commands(head.delivery_id, is_job)});
   }
   return blocked_by(head, {"behind_delivery",
                            fmt::format("It waits behind delivery {} of the earlier event {}.",
@@ -71,7 +72,7 @@ Reason dead_letter_reason(const Delivery& delivery, const std::optional<JobDetai
   return {"dead_letter",
           fmt::format("It is a dead letter: it failed with {}{}.{}", delivery.failure_code,
                       in_brackets(delivery.failure_detail), what_waits_for(delivery, job)),
-          dead_letter_commands(delivery.id.value().to_string())};
+          dead_letter_commands(delivery.id.value().to_string(), job.has_value())};
 }
 
 Reason no_route_reason() {
@@ -217,8 +218,8 @@ void Explainer::add_wait(const Delivery& delivery, bool is_job, Reasons& reasons
   const auto id = delivery.id.value().to_string();
   const auto due = time_in_words(delivery.available_at);
   const auto give_up = (is_job ? "postrider job cancel " : "postrider deliveries discard ") + id;
-  const auto hurry = is_job ? "postrider job reschedule " + id + " --delay 0s"
-                            : "postrider deliveries retry " + id;
+  auto hurry = (is_job ? "postrider job retry " : "postrider deliveries retry ") + id;
+  if (is_job && delivery.attempts == 0) hurry = "postrider job reschedule " + id + " --delay 0s";
   if (delivery.failure_code.empty()) {
     reasons.push_back({"delayed", fmt::format("It is delayed until {}.", due),
                        is_job ? std::vector{hurry, give_up} : std::vector{give_up},
@@ -348,7 +349,7 @@ Result<void> Explainer::add_serial_key(const JobDetail& job, Reasons& reasons) {
                                                      {":seq", job.delivery.event_seq.value()}},
                                                     blocker_columns));
   if (!halted.empty()) {
-    reasons.insert(reasons.begin(), behind(halted.front()));
+    reasons.insert(reasons.begin(), behind(halted.front(), true));
     return {};
   }
   const auto ahead = POSTRIDER_TRY(tables_->select("jobs_ahead",

@@ -12,7 +12,7 @@ using admin::Role;
 void add_message_filter(Command command, InboxOptions& chosen) {
   command.option("--consumer", "NAME", chosen.consumer, "Filter by consumer");
   command.option("--queue", "NAME", chosen.queue, "Filter by queue, as shown by `inbox status`");
-  command.option("--type", "TYPE", chosen.type, "Filter by message type");
+  command.add_type_filter(chosen.type);
   command.option("--code", "CODE", chosen.code, "Filter by failure code");
   command.add_time_window(chosen.since, chosen.until, "Received");
 }

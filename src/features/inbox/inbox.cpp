@@ -11,6 +11,7 @@
 #include "features/inbox/inbox_backlog.hpp"
 #include "registry/registry.hpp"
 #include "runtime/receiver/receiver_reports.hpp"
+#include "values/type_pattern.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -112,7 +113,8 @@ class MessageSearch {
 
  private:
   [[nodiscard]] bool matches(const InboxEntry& entry) const {
-    return window_.contains(entry.received_at) && (!chosen_.type || entry.type == *chosen_.type) &&
+    return window_.contains(entry.received_at) &&
+           (!chosen_.type || type_matches(*chosen_.type, entry.type)) &&
            (chosen_.queue.empty() || entry.place.queue == chosen_.queue) &&
            (chosen_.code.empty() || entry.failure_code == chosen_.code);
   }

@@ -241,13 +241,16 @@ void add_queue(Command app) {
     auto made = queue.command(name, purpose, examples);
     made.option("name", "QUEUE", chosen.name, "The queue's name").required();
     made.add_operator(chosen.reason, chosen.operator_name);
+    if (name != "resume")
+      made.flag("--in-advance", chosen.in_advance, "Accept a queue that has no job or worker yet");
+    made.add_format(chosen.json);
     made.add_database();
     return made;
   };
   change("pause", "Pause a queue; jobs that are already running continue",
          "  postrider queue pause mail --reason 'provider is down'\n")
       .runs(run_queue_pause)
-      .post("/api/v1/queues/{name}/pause", Role::operate, {"reason"});
+      .post("/api/v1/queues/{name}/pause", Role::operate, {"in_advance", "reason"});
   change("resume", "Resume a paused queue", "  postrider queue resume mail\n")
       .runs(run_queue_resume)
       .post("/api/v1/queues/{name}/resume", Role::operate, {"reason"});
@@ -256,7 +259,7 @@ void add_queue(Command app) {
              "  postrider queue limit mail 100/1m       start at most 100 jobs per minute\n"
              "  postrider queue limit mail off\n");
   limit.runs(run_queue_limit)
-      .post("/api/v1/queues/{name}/limit", Role::operate, {"rate", "reason"});
+      .post("/api/v1/queues/{name}/limit", Role::operate, {"rate", "in_advance", "reason"});
   limit
       .option("rate", "N/DURATION", chosen.rate,
               "Number of jobs per period, such as 100/1m, or off")
@@ -282,7 +285,7 @@ void add_job_filters(Command app, JobSearchOptions& chosen) {
       .one_of(
           {"pending", "dispatched", "running", "completed", "failed", "discarded", "cancelled"});
   app.option("--code", "CODE", chosen.code, "Filter by failure code");
-  app.option("--type", "TYPE", chosen.type, "Filter by the type of the job's event");
+  app.add_type_filter(chosen.type);
   app.option("--schedule", "NAME", chosen.schedule, "Filter by the schedule that enqueued the job");
   app.option("--since", "WHEN", chosen.since,
              "Finished, started or due at or after this time, or this long ago");

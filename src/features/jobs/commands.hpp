@@ -111,6 +111,7 @@ struct JobSearchOptions {
 struct QueueOptions {
   std::string name;
   std::string rate;  ///< "100/1m" or "off"
+  bool in_advance = false;
   std::optional<std::int64_t> limit;
   Paging paging;
   bool json = false;

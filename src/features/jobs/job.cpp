@@ -125,7 +125,7 @@ CommandResult run_job_change(const JobChange& change, const Call<Options>& optio
 CommandResult run_job_show(const Call<JobOptions>& options, Console& console) {
   POSTRIDER_TRY(id_of(options.flags.id, "a job"));
   const auto session = POSTRIDER_TRY(open_session(options, console));
-  const auto job = POSTRIDER_TRY(not_found_as_bad_input(read_job(options.flags.id, session)));
+  const auto job = POSTRIDER_TRY(read_job(options.flags.id, session));
   ListedDelivery listed;
   listed.delivery = job.delivery;
   listed.current = true;
@@ -146,7 +146,7 @@ CommandResult run_job_show(const Call<JobOptions>& options, Console& console) {
 
 CommandResult run_job_errors(const Call<JobOptions>& options, Console& console) {
   const auto session = POSTRIDER_TRY(open_session(options, console));
-  const auto job = POSTRIDER_TRY(not_found_as_bad_input(read_job(options.flags.id, session)));
+  const auto job = POSTRIDER_TRY(read_job(options.flags.id, session));
   const auto id = job.first_id.value().to_string();
   POSTRIDER_TRY(audit_error_view(id, options, console));
   const auto errors = POSTRIDER_TRY(errors_of(job, session));

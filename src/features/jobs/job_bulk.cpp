@@ -10,6 +10,7 @@
 
 #include "cli/api_call.hpp"
 #include "cli/bulk_change.hpp"
+#include "features/common/named_ids.hpp"
 #include "features/events/successors.hpp"
 #include "features/jobs/job_batches.hpp"
 #include "features/jobs/job_list.hpp"
@@ -205,6 +206,9 @@ CommandResult run_bulk(const BulkAction& action, const Call<JobSearchOptions>& o
     POSTRIDER_TRY(record_api_call("job_search", described_filter(options.flags), options, console));
   }
   const auto session = POSTRIDER_TRY(open_session(options, console));
+  // The API reports how many of its ids it has skipped, as a page may show rows that are gone.
+  if (options.api_caller.empty())
+    POSTRIDER_TRY(check_ids_exist(session, options.flags.all_ids(), "job list"));
   return JobsChange(action, options, session, console).run();
 }
 

@@ -10,8 +10,10 @@
 #include "cli/table.hpp"
 #include "config/duration.hpp"
 #include "config/suggestion.hpp"
+#include "features/common/route_lookup.hpp"
 #include "features/jobs/commands.hpp"
 #include "features/jobs/job_view.hpp"
+#include "runtime/routes/stored_routes.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -35,28 +37,26 @@ Result<std::optional<RateLimit>> rate_of(const std::string& given) {
   return std::optional(rate);
 }
 
-/// Returns a warning if no worker, route or job has the queue. The change is still made, because a
-/// queue may be paused before its first job. A failure to look must not hide that it was made.
-std::string unknown_queue_warning(const std::string& name, const Session& session) {
-  std::vector<std::string> known;
-  for (const auto& configured : session.settings().routes) {
-    if (configured.route.job) known.push_back(configured.route.job->queue);
+/// Fails if nothing has the queue. Counting the jobs comes last, as it can take long.
+Result<void> check_queue_exists(const std::string& name, const Session& session) {
+  std::vector<std::string> known{"default"};
+  auto tables = tables_of(session);
+  const auto stored = POSTRIDER_TRY(runtime::read_stored_routes(tables));
+  for (const auto& each : known_routes(session.settings(), stored)) {
+    if (each.route.job) known.push_back(each.route.job->queue);
   }
   const auto operations = session.backend().job_operations();
-  const auto workers = operations->workers(false, std::nullopt, session.deadline());
-  if (!workers) return "";
-  for (const auto& worker : *workers)
-    known.insert(known.end(), worker.info.queues.begin(), worker.info.queues.end());
-  if (std::ranges::count(known, name) > 0) return "";
-  const auto status = operations->status(std::nullopt, session.deadline());
-  if (!status) return "";
-  for (const auto& counts : status->jobs)
-    known.push_back(counts.queue);
-  if (std::ranges::count(known, name) > 0) return "";
+  const auto workers = POSTRIDER_TRY(operations->workers(true, std::nullopt, session.deadline()));
+  for (const auto& worker : workers)
+    known.append_range(worker.info.queues);
+  if (std::ranges::contains(known, name)) return {};
+  const auto status = POSTRIDER_TRY(operations->status(std::nullopt, session.deadline()));
+  known.append_range(queue_names(status));
+  if (std::ranges::contains(known, name)) return {};
   const auto near = config::nearest(name, known);
-  return fmt::format("No job, worker or route has this queue. {}\n",
-                     near ? fmt::format("Did you mean \"{}\"?", harmless(*near))
-                          : "`postrider queue list` shows the queues.");
+  return bad_input(fmt::format("no job, worker or route has the queue '{}'. {}", harmless(name),
+                               near ? fmt::format("Did you mean {}?", harmless(*near))
+                                    : "`postrider queue list` shows the queues."));
 }
 
 struct QueueChange {
@@ -71,12 +71,18 @@ CommandResult run_queue_change(const QueueChange& change, const Call<QueueOption
   const auto& queue = options.flags;
   POSTRIDER_TRY(check_queue_name(queue.name));
   const auto session = POSTRIDER_TRY(open_session(options, console));
+  if (auto exists = queue.in_advance ? Result<void>() : check_queue_exists(queue.name, session);
+      !exists) {
+    if (options.command != "queue resume")
+      exists.error().message += " To skip this check, add --in-advance.";
+    return exists.error();
+  }
   const Operator who{operator_name(queue.operator_name), queue.reason};
   const auto changed =
       POSTRIDER_TRY(apply(*session.backend().job_operations(), who, session.deadline()));
   const auto& sentence = changed ? change.done : change.already;
-  console.print(fmt::format(fmt::runtime(sentence), queue.name) + "\n");
-  console.print(unknown_queue_warning(queue.name, session));
+  console.print(text_or_json(queue.json, fmt::format(fmt::runtime(sentence), queue.name) + "\n",
+                             {{"queue", queue.name}, {"changed", changed}}));
   return ExitCode::ok;
 }
 

@@ -6,17 +6,16 @@ namespace postrider::cli {
 namespace {
 
 void add_relay(Command app) {
-  auto relay =
-      app.command("relay", "Deliver events from the outbox to their destinations",
-                  "  postrider relay                        run one pass and exit\n"
-                  "  postrider relay --drain                run until nothing is left to send\n"
-                  "  postrider relay --loop                 run until SIGTERM or SIGINT\n"
-                  "  postrider relay --loop --sleep 5\n"
-                  "  postrider relay --store sqlite:app.db --to file:events.jsonl\n");
+  auto relay = app.command("relay", "Deliver events from the outbox to their destinations",
+                           "  postrider relay                        run one pass and exit\n"
+                           "  postrider relay --drain                run until nothing is due\n"
+                           "  postrider relay --loop                 run until SIGTERM or SIGINT\n"
+                           "  postrider relay --loop --sleep 5\n"
+                           "  postrider relay --store sqlite:app.db --to file:events.jsonl\n");
   relay.runs(run_relay);
   auto& chosen = app.flags<RelayCommandOptions>();
   auto loop = relay.flag("--loop", chosen.loop, "Run as a daemon until SIGTERM or SIGINT");
-  auto drain = relay.flag("--drain", chosen.drain, "Run until nothing is left to send");
+  auto drain = relay.flag("--drain", chosen.drain, "Run until nothing is due");
   relay
       .number("--max-passes", chosen.max_passes, {1, 1'000'000},
               "Maximum number of passes with --drain [default: no limit]")

@@ -11,8 +11,7 @@ void add_replay_start(Command app, ReplayOptions& chosen) {
   app.option("--route", "NAME", chosen.route, "Route or subscriber that gets the events");
   app.option("--since", "WHEN", chosen.since, "Written at or after this time, or this long ago");
   app.option("--until", "WHEN", chosen.until, "Written at or before this time, or this long ago");
-  app.option("--type", "TYPE", chosen.type,
-             "Filter by event type, or by a pattern such as order.*");
+  app.add_type_filter(chosen.type);
   app.option("--aggregate", "TYPE/ID", chosen.aggregate, "Filter by aggregate");
   app.flag("--archive", chosen.archive, "Also read purged events from the archive file");
   app.flag("--include-discarded", chosen.include_discarded,

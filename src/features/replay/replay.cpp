@@ -111,6 +111,8 @@ class ReplayCommand {
     filter.route = POSTRIDER_TRY(route_name_of(session_, options_.route));
     filter.limit = options_.paging.rows_needed(options_.limit);
     auto rows = POSTRIDER_TRY(replay::list_replays(*tables_, filter));
+    if (rows.empty() && session_.options().inherited == nullptr)
+      POSTRIDER_TRY(check_route_exists(session_, options_.route));
     const auto next = options_.paging.cut(rows, options_.limit);
     console_.print(options_.json ? replays_json(rows, next) : replays_text(rows, console_));
     note_next_page(next, console_);

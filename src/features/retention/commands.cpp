@@ -33,6 +33,7 @@ void add_purge(Command app) {
                                           : "";
   });
   purge.add_operator(chosen.reason, chosen.operator_name);
+  purge.add_format(chosen.json);
   purge.add_database();
 }
 
@@ -83,6 +84,7 @@ void add_erase(Command app) {
              "Show the first matches and the total, and change nothing");
   erase.flag("--yes", chosen.yes, "Erase the data; this cannot be undone");
   erase.add_operator(chosen.reason, chosen.operator_name);
+  erase.add_format(chosen.json);
   erase.add_database();
 }
 

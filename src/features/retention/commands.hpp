@@ -20,6 +20,7 @@ struct PurgeOptions {
   bool workers = false;
   std::optional<std::string> older_than;  ///< none: each by its own retention
   bool dry_run = false;
+  bool json = false;
   std::string reason;
   std::string operator_name;
 };
@@ -31,6 +32,7 @@ struct EraseOptions {
   JobSearchOptions jobs;  ///< Only its ids and its filters are used.
   bool discard_dead = false;
   bool dry_run = false;
+  bool json = false;
   bool yes = false;
   std::string reason;
   std::string operator_name;

@@ -1,12 +1,15 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "base/utf8.hpp"
 #include "cli/fair_turns.hpp"
 #include "cli/given.hpp"
+#include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "features/common/named_ids.hpp"
 #include "features/jobs/job_search.hpp"
 #include "features/retention/commands.hpp"
 #include "features/retention/erasure.hpp"
@@ -72,16 +75,23 @@ class EraseRun {
   CommandResult run(ErasureFilter filter, std::optional<milliseconds> age) {
     const auto done = erase(std::move(filter), age);
     console_.end_progress();
-    console_.print(summary());
-    if (!done) return done.error();
-    if (!who_) console_.note("Nothing was changed. Add --yes to erase.\n");
     const auto left =
         events_.left.count() + sagas_.left.count() + messages_.left.count() + copies_.count();
-    if (!who_ || left == 0) return ExitCode::ok;
-    console_.print(
-        "The erasure is not complete. Let the work finish, or cancel it, and run this again. "
-        "--discard-dead discards dead letters.\n");
-    return ExitCode::temporary;
+    const bool is_incomplete = done && who_ && left > 0;
+    auto text = summary();
+    if (is_incomplete) {
+      text +=
+          "The erasure is not complete. Let the work finish, or cancel it, and run this again. "
+          "--discard-dead discards dead letters.\n";
+    }
+    const nlohmann::ordered_json erased{{"events", events_.erased.count()},
+                                        {"sagas", sagas_.erased.count()},
+                                        {"messages", messages_.erased.count()}};
+    console_.print(text_or_json(options_.json, text,
+                                {{"dry_run", !who_}, {"erased", erased}, {"left", left}}));
+    if (!done) return done.error();
+    if (!who_) console_.note("Nothing was changed. Add --yes to erase.\n");
+    return is_incomplete ? ExitCode::temporary : ExitCode::ok;
   }
 
  private:
@@ -209,6 +219,7 @@ CommandResult run_erase(const Call<EraseOptions>& options, Console& console) {
   if (!filter || !age)
     return Failure(ExitCode::usage, (filter ? age.error() : filter.error()).message);
   const auto session = POSTRIDER_TRY(open_session(options, console));
+  POSTRIDER_TRY(check_ids_exist(session, options.flags.jobs.all_ids(), "job list"));
   return EraseRun(options.flags, session, console).run(*filter, *age);
 }
 

@@ -11,6 +11,7 @@
 #include "runtime/replay/event_record.hpp"
 #include "tables/tables.hpp"
 #include "values/cause.hpp"
+#include "values/type_pattern.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -27,7 +28,7 @@ bool has_erased_text(const ErasureFilter& filter, const std::string& payload,
 Result<bool> selects_message(const ErasureFilter& filter, const InboxEntry& entry,
                              InboxOperations& inbox, Deadline deadline) {
   if (entry.received_at > filter.before.value_or(entry.received_at)) return false;
-  if (!filter.type.empty() && entry.type != filter.type) return false;
+  if (!filter.type.empty() && !type_matches(filter.type, entry.type)) return false;
   if (!filter.aggregate && filter.text.empty()) return true;
   const auto stored = inbox.get(entry.id, deadline);
   if (!stored && stored.error().code == ErrorCode::not_found) return false;
@@ -47,7 +48,7 @@ Result<std::int64_t> count_archived(const std::string& path, const ErasureFilter
   std::ifstream file(path, std::ios::binary);
   for (std::string line; std::getline(file, line);) {
     const auto event = runtime::parse_event_record(line);
-    if (!event || (!filter.type.empty() && event->type != filter.type)) continue;
+    if (!event || (!filter.type.empty() && !type_matches(filter.type, event->type))) continue;
     if (event->payload.empty() && event->headers.empty()) continue;
     if (filter.aggregate && cause_of(event->headers, event->aggregate) != filter.cause()) continue;
     if (has_erased_text(filter, event->payload, event->headers)) ++count;

@@ -1,9 +1,11 @@
 #include <filesystem>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "cli/fair_turns.hpp"
 #include "cli/given.hpp"
+#include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "config/duration.hpp"
@@ -66,6 +68,9 @@ class PurgeRun {
     return ExitCode::ok;
   }
 
+  /// The number of rows by their kind, also after a failure.
+  [[nodiscard]] const nlohmann::ordered_json& deleted() const { return deleted_; }
+
  private:
   [[nodiscard]] bool is_named(Kept kept) const {
     switch (kept) {
@@ -99,6 +104,7 @@ class PurgeRun {
       const auto slice = purger_->purge(request, who_, session_.deadline());
       if (!slice) return failed(kept, total, slice.error());
       total += slice->rows;
+      deleted_[std::string(to_string(kept))] = total;
       request.after = slice->last;
       more = slice->more;
       console_.progress(told(kept, total));
@@ -126,6 +132,7 @@ class PurgeRun {
   Console& console_;
   std::unique_ptr<Purger> purger_;
   std::optional<Operator> who_;
+  nlohmann::ordered_json deleted_ = nlohmann::ordered_json::object();
 };
 
 }  // namespace
@@ -138,7 +145,15 @@ CommandResult run_purge(const Call<PurgeOptions>& options, Console& console) {
     age = *given;
   }
   const auto session = POSTRIDER_TRY(open_session(options, console));
-  return PurgeRun(options.flags, session, console).run(age);
+  if (!options.flags.json) return PurgeRun(options.flags, session, console).run(age);
+  std::string text;
+  auto collecting = console.printing_to(text);
+  PurgeRun purge(options.flags, session, collecting);
+  auto result = purge.run(age);
+  if (!text.empty())
+    console.print(text_or_json(true, text,
+                               {{"dry_run", options.flags.dry_run}, {"deleted", purge.deleted()}}));
+  return result;
 }
 
 }  // namespace postrider::cli

@@ -72,9 +72,8 @@ bool is_of_subscriber(const Blockage& blockage) {
 }
 
 std::vector<std::string> repairs_of(const Blockage& blockage, const BlockingJob& job) {
-  if (blockage.is_halted)
-    return {"postrider dead retry " + job.id, "postrider dead discard " + job.id};
-  return {"postrider job retry " + job.id, "postrider job cancel " + job.id};
+  return {"postrider job retry " + job.id,
+          (blockage.is_halted ? "postrider dead discard " : "postrider job cancel ") + job.id};
 }
 
 std::string key_in_words(const Blockage& blockage, const BlockingJob& job) {

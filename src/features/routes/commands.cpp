@@ -77,6 +77,7 @@ void add_route_subscribe_command(Command route) {
       "Standard input has the subscribers as in the frame hello. The clients run this command\n"
       "for you. It only adds subscribers and event types, and can be repeated.");
   subscribe.runs(run_route_subscribe);
+  subscribe.add_format(route.flags<RouteOptions>().json);
   subscribe.add_database();
 }
 
@@ -102,12 +103,15 @@ void add_route(Command app) {
     auto made = route.command(name, purpose, "  postrider route " + name + " orders\n");
     made.option("name", "NAME", chosen.name, "The name of a route or a subscriber").required();
     made.add_operator(chosen.reason, chosen.operator_name);
+    made.add_format(chosen.json);
     made.add_database();
     return made;
   };
   change("pause", "Pause a route or a subscriber; its events wait until it is resumed")
       .runs(run_route_pause)
-      .post("/api/v1/routes/{name}/pause", Role::operate, {"reason"});
+      .post("/api/v1/routes/{name}/pause", Role::operate, {"in_advance", "reason"})
+      .choice("--in-advance", "route|subscriber", chosen.in_advance,
+              "Accept a name that nothing has yet, as that of a route or of a subscriber");
   change("resume", "Resume a paused or stopped route, or a subscriber")
       .runs(run_route_resume)
       .post("/api/v1/routes/{name}/resume", Role::operate, {"reason"});
@@ -149,6 +153,7 @@ void add_target(Command app) {
       .required();
   revive.option("target", "TEXT", chosen.target, "The chat's id").required();
   revive.add_operator(chosen.reason, chosen.operator_name);
+  revive.add_format(chosen.json);
   revive.add_database();
 }
 

@@ -18,6 +18,7 @@ struct RouteOptions {
   bool json = false;
   std::string reason;
   std::string operator_name;
+  std::string in_advance;  ///< "route" or "subscriber", for a name that nothing has yet
   bool discard = false;
   bool dry_run = false;
   bool yes = false;

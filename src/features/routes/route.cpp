@@ -155,14 +155,21 @@ Result<std::string> describe_routes(const RouteOptions& flags, const Session& se
          blocked_text(flow.blocked, {named_jobs, &inspection.tables(), name}, console);
 }
 
-/// A misspelt name would pause a route that nobody has. Without a configuration, the route may
-/// belong to a relay that has not run yet.
-Result<Route> route_to_pause(const Session& session, const std::string& name) {
-  const auto found = find_route(session, name);
-  if (!found && session.settings().routes.empty()) {
-    Route unknown;
-    unknown.name = name;
-    return unknown;
+/// A misspelt name would pause a route that nobody has.
+Result<Route> route_to_pause(const Session& session, const RouteOptions& flags) {
+  auto found = find_route(session, flags.name);
+  if (!found && found.error().code == ErrorCode::invalid_argument) {
+    Route planned;
+    planned.name = flags.name;
+    if (flags.in_advance == "subscriber") {
+      auto& job = planned.job.emplace().job;
+      job = flags.name.substr(flags.name.starts_with(subscriber_prefix) ? subscriber_prefix.size()
+                                                                        : 0);
+      planned.name = subscriber_route_name(job);
+    }
+    if (!flags.in_advance.empty()) return planned;
+    found.error().message +=
+        " To pause one before it first runs, add --in-advance route or --in-advance subscriber.";
   }
   if (!found) return found.error();
   const auto& route = found->route;
@@ -175,37 +182,35 @@ Result<Route> route_to_pause(const Session& session, const std::string& name) {
 }
 
 CommandResult pause_route(const RouteOptions& flags, const Session& session, Console& console) {
-  const auto route = POSTRIDER_TRY(about("route", route_to_pause(session, flags.name)));
+  const auto route = POSTRIDER_TRY(about("route", route_to_pause(session, flags)));
   const auto changed = POSTRIDER_TRY(session.backend().operations()->route_pause(
       route.name, {operator_name(flags.operator_name), flags.reason}, std::nullopt,
       session.deadline()));
   const auto name = harmless(shown_name(route));
-  if (!route.job) {
-    console.print(
-        changed ? fmt::format("Paused route \"{}\". Its events wait until it is resumed.\n", name)
-                : fmt::format("Route \"{}\" is already paused.\n", name));
-    if (!find_route(session, flags.name))
-      console.note("No route or subscriber has this name yet. See `postrider route list`.\n");
-    return ExitCode::ok;
-  }
-  console.print(changed ? fmt::format("Paused subscriber \"{}\". Workers stop fetching its jobs "
-                                      "within seconds, and those wait until it is resumed.\n",
-                                      name)
-                        : fmt::format("Subscriber \"{}\" is already paused.\n", name));
+  const auto* const effect = route.job
+                                 ? "Workers stop fetching its jobs within seconds, and those wait"
+                                 : "Its events wait";
+  const auto text = changed ? fmt::format("Paused {} \"{}\". {} until it is resumed.\n",
+                                          route.job ? "subscriber" : "route", name, effect)
+                            : fmt::format("{} \"{}\" is already paused.\n",
+                                          route.job ? "Subscriber" : "Route", name);
+  console.print(text_or_json(flags.json, text, {{"route", route.name}, {"changed", changed}}));
   return ExitCode::ok;
 }
 
 // A route that has left the configuration can still be resumed.
 CommandResult resume_route(const RouteOptions& flags, const Session& session, Console& console) {
+  POSTRIDER_TRY(check_route_exists(session, flags.name));
   const auto route = POSTRIDER_TRY(route_name_of(session, flags.name));
   const auto changed = POSTRIDER_TRY(session.backend().operations()->route_resume(
       route, {operator_name(flags.operator_name), flags.reason}, std::nullopt, session.deadline()));
   const bool subscribes = route.starts_with(subscriber_prefix);
   const auto name = harmless(flags.name);
-  console.print(
+  const auto text =
       changed
           ? fmt::format("Resumed {} \"{}\".\n", subscribes ? "subscriber" : "route", name)
-          : fmt::format("{} \"{}\" is not paused.\n", subscribes ? "Subscriber" : "Route", name));
+          : fmt::format("{} \"{}\" is not paused.\n", subscribes ? "Subscriber" : "Route", name);
+  console.print(text_or_json(flags.json, text, {{"route", route}, {"changed", changed}}));
   return ExitCode::ok;
 }
 
@@ -220,12 +225,12 @@ CommandResult run_route_list(const Call<RouteOptions>& options, Console& console
 }
 
 CommandResult run_route_pause(const Call<RouteOptions>& options, Console& console) {
-  return for_every_store(options.database, {}, console,
+  return for_every_store(options.database, {.json = options.flags.json}, console,
                          if_usable(std::bind_front(pause_route, options.flags)));
 }
 
 CommandResult run_route_resume(const Call<RouteOptions>& options, Console& console) {
-  return for_every_store(options.database, {}, console,
+  return for_every_store(options.database, {.json = options.flags.json}, console,
                          if_usable(std::bind_front(resume_route, options.flags)));
 }
 

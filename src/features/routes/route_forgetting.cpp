@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
+#include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "core/routes/places.hpp"
@@ -258,30 +260,29 @@ CommandResult run_route_forget(const Call<RouteOptions>& options, Console& conso
   const auto session = POSTRIDER_TRY(open_session(options, console));
   flags.name = POSTRIDER_TRY(route_name_of(session, flags.name));
   RouteForgetting forgetting(session, flags);
+  const auto report = [&](const std::string& text, bool changed) {
+    console.print(text_or_json(flags.json, text, {{"route", flags.name}, {"changed", changed}}));
+    return ExitCode::ok;
+  };
   if (flags.dry_run || (flags.discard && !flags.yes)) {
     const auto preview = POSTRIDER_TRY(forgetting.preview());
     const auto& fact = preview.fact;
-    if (flags.dry_run && preview.frees_name) {
-      console.print(fact + " Its former name would be free for a new route.\n");
-      return ExitCode::ok;
-    }
+    if (flags.dry_run && preview.frees_name)
+      return report(fact + " Its former name would be free for a new route.\n", false);
     if (flags.dry_run) {
-      console.print(fmt::format(
+      const auto text = fmt::format(
           "{} It would be forgotten, and its events would {}.\n", fact,
           flags.discard ? "be discarded. Those from after its last process that match no other "
                           "route would follow relay.unrouted"
-                        : "keep waiting"));
-      return ExitCode::ok;
+                        : "keep waiting");
+      return report(text, false);
     }
     // Scripts have run this command without --yes, so only a terminal is asked.
-    if (preview.owed > 0 && !console.confirm(fact + " Discard them?").value_or(true)) {
-      console.print("Nothing was changed.\n");
-      return ExitCode::ok;
-    }
+    if (preview.owed > 0 && !console.confirm(fact + " Discard them?").value_or(true))
+      return report("Nothing was changed.\n", false);
   }
   const auto done = POSTRIDER_TRY(forgetting.run());
-  console.print(done);
-  return ExitCode::ok;
+  return report(done, true);
 }
 
 }  // namespace postrider::cli

@@ -1,9 +1,11 @@
 // `route subscribe`.
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "cli/every_store.hpp"
 #include "cli/given_event.hpp"
+#include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "core/routes/registration.hpp"
@@ -26,11 +28,13 @@ CommandResult run_route_subscribe(const Call<RouteOptions>& options, Console& co
       if (core::is_name_taken(registry, declared.subscribers, each))
         own.complain(each.name, runtime::taken_name_text());
     }
-    own.print(
-        fmt::format("Registered {}.\n", counted(std::ssize(declared.subscribers), "subscriber")));
+    const auto count = std::ssize(declared.subscribers);
+    own.print(text_or_json(options.flags.json,
+                           fmt::format("Registered {}.\n", counted(count, "subscriber")),
+                           {{"registered", count}}));
     return ExitCode::ok;
   };
-  return for_every_store(options.database, {}, console, work);
+  return for_every_store(options.database, {.json = options.flags.json}, console, work);
 }
 
 }  // namespace postrider::cli

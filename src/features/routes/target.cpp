@@ -57,10 +57,15 @@ CommandResult run_target_revive(const Call<TargetOptions>& options, Console& con
   const Operator who{operator_name(chosen.operator_name), chosen.reason};
   const auto revived = POSTRIDER_TRY(session.backend().target_store()->revive(
       chosen.destination, chosen.target, who, std::nullopt, session.deadline()));
-  console.print(fmt::format(
-      "{} {}\n", harmless(chosen.target),
-      revived ? "receives messages again. Retry its dead letters with `postrider dead retry`."
-              : "has no record at this destination. See `postrider target list`."));
+  const auto target = harmless(chosen.target);
+  if (!revived) {
+    return Failure(ExitCode::data,
+                   target + " has no record at this destination. See `postrider target list`.");
+  }
+  console.print(text_or_json(
+      chosen.json,
+      target + " receives messages again. Retry its dead letters with `postrider dead retry`.\n",
+      {{"destination", chosen.destination}, {"target", chosen.target}}));
   return ExitCode::ok;
 }
 

@@ -14,9 +14,9 @@ std::string_view remedy_for_children(const core::CodeStep& step) {
   if (step.code == "abandoned")
     return "A child was abandoned, and is not run again. Finish its work by hand, and use `saga "
            "skip-step`. If other children have failed, run those again first with `saga "
-           "retry-step`.";
+           "retry`.";
   return "A child has failed, and the saga can only go forward. Fix the cause and use `saga "
-         "retry-step` on this saga, which runs only the failed children again. To go on without "
+         "retry` on this saga, which runs only the failed children again. To go on without "
          "the step's results, use `saga skip-step`.";
 }
 
@@ -83,7 +83,7 @@ std::string_view code_remedy(const core::CodeSaga& saga, std::string_view stuck_
            "limit. Deploy a fix, and the saga continues automatically. If its job has become a "
            "dead letter, use `saga resume`.";
   if (stuck_reason == "undo_failed")
-    return "Fix the cause and use `saga retry-step`, or undo the step by hand and use `saga "
+    return "Fix the cause and use `saga retry`, or undo the step by hand and use `saga "
            "skip-step`.";
   if (stuck_reason == "late_undo_failed")
     return "A step took effect after it had been undone. Undo it by hand, and use `saga resume`.";
@@ -98,12 +98,12 @@ std::string_view code_remedy(const core::CodeSaga& saga, std::string_view stuck_
            "`saga answer --value`.";
   if (stuck_reason == "refused_after_pivot")
     return "The saga can only go forward. Handle the refusal in the function, or use `saga "
-           "retry-step` or `saga skip-step`.";
+           "retry` or `saga skip-step`.";
   if (stuck_reason == "invalid_result" || stuck_reason == "limit_exceeded")
     return "Change the function as the history says, and then use `saga resume`.";
   if (stuck_reason == "partly_committed")
     return "A step committed in the middle of its work. Check its changes, and then use `saga "
-           "answer` or `saga retry-step`.";
+           "answer` or `saga retry`.";
   if (stuck_reason == "journal_damaged")
     return "Rows of its journal are missing. Restore them from a backup, and use `saga resume`.";
   if (stuck_reason == "deadline_passed")

@@ -69,9 +69,10 @@ class SagaCommands {
   }
 
   void add_changes() {
-    with_step(
-        change("retry-step", "Run a step, its undo or its failed children again", " stock")
-            .post("/api/v1/sagas/{id}/retry-step", Role::operate, {"step", "dry_run", "reason"}));
+    change("retry", "Run a step, its undo or its failed children again", "")
+        .post("/api/v1/sagas/{id}/retry-step", Role::operate, {"step", "dry_run", "reason"})
+        .option("step", "STEP", chosen_.step,
+                "The step's name [default: the one that holds the saga up]");
     with_step(
         change("skip-step", "Skip a step, or skip undoing it", " stock")
             .post("/api/v1/sagas/{id}/skip-step", Role::operate, {"step", "dry_run", "reason"}));
@@ -99,27 +100,27 @@ class SagaCommands {
             .post("/api/v1/sagas/{id}/migrate", Role::administer, {"to", "dry_run", "reason"}),
         "--to", "Version to migrate to")
         .required();
-    auto purge =
-        add("purge", "Delete finished sagas", " --older-than 30d", {})
-            .post("/api/v1/sagas/purge", Role::administer, {"older_than"}, run_saga_purge_for_api);
+    auto purge = add("purge", "Delete finished sagas", " --older-than 30d", {"table", "json"})
+                     .post("/api/v1/sagas/purge", Role::administer, {"older_than", "reason"});
     purge
         .option("--older-than", "DURATION", chosen_.older_than,
                 "Delete sagas that finished at least this long ago")
         .required();
     purge.flag("--participants", chosen_.participants,
                "Also delete what participants recorded of sagas without a new step for that long");
+    purge.add_operator(chosen_.reason, chosen_.operator_name);
   }
 
   void add_repair() {
     auto repair =
         add("repair", "Apply one repair to all sagas that match a filter",
-            " retry-step --saga place_order --stuck-reason undo_failed", {"table", "json"})
+            " retry --saga place_order --stuck-reason undo_failed", {"table", "json"})
             .runs(run_saga_repair)
             .post("/api/v1/sagas/repair", Role::operate,
                   {"action", "saga", "state", "since", "until", "stuck", "stuck_reason", "step",
                    "outcome", "value", "dry_run", "yes", "reason", "list_batches", "batch"});
     repair
-        .choice("action", "retry-step|skip-step|answer|signal|resume|cancel|compensate|abandon",
+        .choice("action", "retry|skip-step|answer|signal|resume|cancel|compensate|abandon",
                 chosen_.action, "The command to apply to each saga")
         .required();
     repair.option("--saga", "NAME", chosen_.saga, "The sagas' name").required();
@@ -160,7 +161,7 @@ class SagaCommands {
   Command add(const std::string& name, const std::string& purpose, const std::string& example,
               const std::vector<std::string>& formats) {
     auto made = saga_.command(name, purpose, "  postrider saga " + name + example + "\n");
-    if (!formats.empty()) add_format_choice(made, chosen_.format, formats);
+    add_format_choice(made, chosen_.format, formats);
     made.add_database();
     return made.runs(run_saga);
   }

@@ -56,9 +56,6 @@ CommandResult run_saga_errors(const Call<SagaOptions>& options, Console& console
 CommandResult run_saga_repair(const Call<SagaOptions>& options, Console& console);
 CommandResult run_saga_values(const Call<SagaOptions>& options, Console& console);
 
-/// For the admin API, which records these calls in the audit log.
-CommandResult run_saga_purge_for_api(const Call<SagaOptions>& options, Console& console);
-
 [[nodiscard]] Result<std::vector<observe::Backlog>> read_saga_backlogs(BacklogSource& source);
 [[nodiscard]] Feature sagas_feature();
 

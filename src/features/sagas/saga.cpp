@@ -1,12 +1,15 @@
 #include "features/sagas/saga.hpp"
 
+#include <algorithm>
 #include <map>
+
+#include <nlohmann/json.hpp>
 
 #include <postrider/saga.hpp>
 
-#include "cli/api_call.hpp"
 #include "cli/given.hpp"
 #include "cli/input_lines.hpp"
+#include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "config/declared_sagas.hpp"
@@ -51,6 +54,27 @@ Result<SagaGraph> pick_graph(const Result<std::vector<Candidate>>& candidates,
                "started an instance (see `postrider saga versions`). Use --file for any other. A "
                "saga that is written as code has none; `postrider saga show` draws its steps.",
                "saga", ""};
+}
+
+/// Returns the step that `saga retry` means if it is given none.
+Result<std::string> step_to_retry(const SagaTransaction& transaction, const std::string& id) {
+  const auto detail = POSTRIDER_TRY(SagaOperations().show(transaction, id));
+  if (saga_sql::is_code(detail.instance)) {
+    saga_sql::SagaTables tables(transaction, system_clock());
+    const auto code = POSTRIDER_TRY(saga_sql::CodeJournal(tables).read(detail.instance));
+    if (!code.stuck_step.empty()) return code.stuck_step;
+    if (code.wait) return code.wait->step;
+  } else {
+    const auto& steps = detail.instance.progress.steps;
+    for (const auto state : {StepState::undo_failed, StepState::undoing, StepState::undecided,
+                             StepState::asking, StepState::sent}) {
+      const auto found = std::ranges::find(steps, state, &StepProgress::state);
+      const auto index = static_cast<std::size_t>(found - steps.begin());
+      if (found != steps.end() && index < detail.graph.steps.size())
+        return detail.graph.steps[index].name;
+    }
+  }
+  return bad_input("no step holds this saga up. `postrider saga show` says what it waits for.");
 }
 
 /// One command that is a single transaction.
@@ -153,7 +177,10 @@ class SagaCommand {
   Result<SagaDetail> intervene(const SagaTransaction& transaction) const {
     saga_sql::SagaTables tables(transaction, system_clock());
     const auto verb = std::string_view(name_).substr(name_.find(' ') + 1);
-    return saga_sql::intervene(tables, options_.id, intervention_of(verb, options_),
+    auto chosen = options_;
+    if (verb == "retry" && chosen.step.empty())
+      chosen.step = POSTRIDER_TRY(step_to_retry(transaction, chosen.id));
+    return saga_sql::intervene(tables, options_.id, intervention_of(verb, chosen),
                                DryRun{options_.dry_run});
   }
 
@@ -192,25 +219,34 @@ Result<std::string> purge(Database& store, const Session& session, const SagaOpt
   if (age > longest_age) {
     return bad_input("--older-than is not a duration of up to 50 years. Write it like 30d or 12h.");
   }
+  POSTRIDER_TRY(transact(session, [&](Tables& tables) {
+    return tables.audit({operator_name(options.operator_name), options.reason}, "saga_purge",
+                        options.older_than, "");
+  }));
   std::int64_t total = 0;
   for (;;) {
-    const auto deleted =
+    const auto batch =
         POSTRIDER_TRY(committed(store, session.deadline(), [&](const SagaTransaction& transaction) {
           return SagaOperations().purge(transaction, age, purge_batch);
         }));
-    if (deleted == 0) break;
-    total += deleted;
+    if (batch == 0) break;
+    total += batch;
   }
-  if (!options.participants) return counted(total, "saga") + " deleted.\n";
-  const auto rows = POSTRIDER_TRY(purge_participants(store, session, age));
-  return counted(total, "saga") + " and " + counted(rows, "row") + " of participants deleted.\n";
+  auto text = counted(total, "saga");
+  nlohmann::ordered_json deleted{{"sagas", total}};
+  if (options.participants) {
+    const auto rows = POSTRIDER_TRY(purge_participants(store, session, age));
+    text += " and " + counted(rows, "row") + " of participants";
+    deleted["participants"] = rows;
+  }
+  return text_or_json(options.format == "json", text + " deleted.\n", {{"deleted", deleted}});
 }
 
 }  // namespace
 
 core::CodeIntervention intervention_of(std::string_view name, const SagaOptions& options) {
   const std::map<std::string_view, SagaAction> actions = {
-      {"retry-step", SagaAction::retry_step},
+      {"retry", SagaAction::retry_step},
       {"skip-step", SagaAction::skip_step},
       {"answer", options.answer == "ok" ? SagaAction::answer_ok : SagaAction::answer_refused},
       {"signal", SagaAction::signal},
@@ -226,7 +262,7 @@ core::CodeIntervention intervention_of(std::string_view name, const SagaOptions&
 
 CommandResult run_saga(const Call<SagaOptions>& options, Console& console) {
   const auto report = [&](Result<std::string> result) -> CommandResult {
-    const auto output = POSTRIDER_TRY(not_found_as_bad_input(std::move(result)));
+    const auto output = POSTRIDER_TRY(std::move(result));
     console.print(output);
     return ExitCode::ok;
   };
@@ -241,11 +277,6 @@ CommandResult run_saga(const Call<SagaOptions>& options, Console& console) {
   const auto window = time_window_of(options.flags.since, options.flags.until, tables);
   if (!window) return report(window.error());
   return report(committed(*store, session.deadline(), SagaCommand(options, console, *window)));
-}
-
-CommandResult run_saga_purge_for_api(const Call<SagaOptions>& options, Console& console) {
-  POSTRIDER_TRY(record_api_call("saga_purge", options.flags.older_than, options, console));
-  return run_saga(options, console);
 }
 
 }  // namespace postrider::cli

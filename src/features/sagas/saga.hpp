@@ -14,7 +14,7 @@
 
 namespace postrider::cli {
 
-/// Requires: `name` is a command that changes one saga, such as "retry-step".
+/// Requires: `name` is a command that changes one saga, such as "skip-step".
 [[nodiscard]] core::CodeIntervention intervention_of(std::string_view name,
                                                      const SagaOptions& options);
 

@@ -230,7 +230,7 @@ std::string_view meaning_of_finding(std::string_view kind) {
 
 std::string_view remedy(std::string_view stuck_reason) {
   if (stuck_reason == "undo_failed")
-    return "Fix the cause and use `saga retry-step`, or undo the step by hand and use `saga "
+    return "Fix the cause and use `saga retry`, or undo the step by hand and use `saga "
            "skip-step`.";
   if (stuck_reason == "pivot_unknown")
     return "Find out whether the pivot took effect, and record that with `saga answer`.";

@@ -24,6 +24,7 @@ void add_schedule_set(Command schedule) {
       .repeatable();
   add_job_policy_options(set, chosen, "retry");
   set.add_operator(chosen.reason, chosen.operator_name);
+  set.add_format(chosen.json);
   set.add_database();
 }
 
@@ -61,13 +62,13 @@ void add_schedule_commands(Command app) {
     auto made = schedule.command(name, purpose, examples);
     made.option("name", "SCHEDULE", chosen.name, "The schedule's name").required();
     made.add_operator(chosen.reason, chosen.operator_name);
+    made.add_format(chosen.json);
     made.add_database();
     return made;
   };
   auto run = change("run", "Write the schedule's event now as an extra run, even if it is paused",
                     "  postrider schedule run nightly-report --reason 'after the repair'\n");
   run.runs(run_schedule_run).post("/api/v1/schedules/{name}/run", Role::operate, {"reason"});
-  run.add_format(chosen.json);
   change("pause", "Pause a schedule; its runs are skipped until it is resumed",
          "  postrider schedule pause nightly-report --reason 'stocktaking'\n")
       .runs(run_schedule_pause)

@@ -87,7 +87,10 @@ CommandResult run_schedule_set(const Call<NewScheduleOptions>& options, Console&
                         fmt::format("{} {} {}", schedule.job, schedule.cron, schedule.time_zone));
   };
   POSTRIDER_TRY(transact(session, store));
-  console.print(fmt::format("Set schedule \"{}\". Any running worker fires it.\n", schedule.name));
+  console.print(text_or_json(
+      chosen.json,
+      fmt::format("Set schedule \"{}\". Any running worker fires it.\n", schedule.name),
+      {{"schedule", schedule.name}}));
   return ExitCode::ok;
 }
 
@@ -101,8 +104,9 @@ CommandResult run_schedule_delete(const Call<ScheduleOptions>& options, Console&
                                "them. For one of the configuration, use `schedule forget`.",
                                name));
   }
-  console.print(fmt::format(
-      "Deleted schedule \"{}\". A running worker that declares it adds it again.\n", name));
+  const auto text = fmt::format(
+      "Deleted schedule \"{}\". A running worker that declares it adds it again.\n", name);
+  console.print(text_or_json(options.flags.json, text, {{"schedule", options.flags.name}}));
   return ExitCode::ok;
 }
 

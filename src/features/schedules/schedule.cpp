@@ -43,10 +43,11 @@ struct ScheduleChange {
   std::string job_verb = {};  // for `change_job_schedule`, if it applies to job schedules too
 };
 
-ExitCode tell_schedule_change(const ScheduleChange& change, const std::string& name, bool changed,
-                              Console& console) {
+ExitCode tell_schedule_change(const ScheduleChange& change, const ScheduleOptions& chosen,
+                              bool changed, Console& console) {
   const auto& sentence = changed ? change.done : change.already;
-  console.print(fmt::format(fmt::runtime(sentence), name) + "\n");
+  console.print(text_or_json(chosen.json, fmt::format(fmt::runtime(sentence), chosen.name) + "\n",
+                             {{"schedule", chosen.name}, {"changed", changed}}));
   return ExitCode::ok;
 }
 
@@ -58,7 +59,7 @@ CommandResult change_schedule(const ScheduleChange& change, const Session& sessi
       POSTRIDER_TRY(change.job_verb.empty() ? false : is_job_schedule(session, chosen.name));
   if (is_job) {
     const bool changed = POSTRIDER_TRY(change_job_schedule(session, change.job_verb, chosen));
-    return tell_schedule_change(change, chosen.name, changed, console);
+    return tell_schedule_change(change, chosen, changed, console);
   }
   const auto store = session.backend().schedule_store();
   const auto states = POSTRIDER_TRY(store->states(std::nullopt, session.deadline()));
@@ -70,7 +71,7 @@ CommandResult change_schedule(const ScheduleChange& change, const Session& sessi
   }
   const Operator who{operator_name(chosen.operator_name), chosen.reason};
   const bool changed = POSTRIDER_TRY(apply(*store, who, session.deadline()));
-  return tell_schedule_change(change, chosen.name, changed, console);
+  return tell_schedule_change(change, chosen, changed, console);
 }
 
 }  // namespace

@@ -114,6 +114,7 @@ void add_source_commands(Command app) {
   for (auto verb : {create, drop}) {
     verb.choice("name", "wal|notify", chosen.name, "The event source").required();
     verb.add_operator(chosen.reason, chosen.operator_name);
+    verb.add_format(chosen.json);
     verb.add_database();
   }
 
@@ -125,6 +126,7 @@ void add_source_commands(Command app) {
   mode.runs(run_insert_mode);
   mode.choice("mode", "trigger|direct", chosen.name, "The mode to switch to");
   mode.add_operator(chosen.reason, chosen.operator_name);
+  mode.add_format(chosen.json);
   mode.add_database();
 }
 

@@ -27,6 +27,7 @@ struct MigrateOptions : AdoptOptions {
 
 struct SourceCommandOptions {
   std::string name;
+  bool json = false;
   std::string reason;
   std::string operator_name;
 };

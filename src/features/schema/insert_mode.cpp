@@ -4,10 +4,12 @@
 #include <variant>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <postrider/saga/store.hpp>
 
 #include "base/try.hpp"
+#include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "features/schema/commands.hpp"
 #include "features/schema/giving_way.hpp"
@@ -64,7 +66,8 @@ CommandResult run_insert_mode(const Call<SourceCommandOptions>& options, Console
           return {};
         });
   }));
-  console.print(fmt::format("The insert mode is {}.\n", mode));
+  console.print(text_or_json(options.flags.json, fmt::format("The insert mode is {}.\n", mode),
+                             {{"mode", mode}}));
   return ExitCode::ok;
 }
 

@@ -170,7 +170,7 @@ Result<bool> run_steps(const Call<MigrateOptions>& options, const Session& sessi
   if (interrupted) numbers = steps_between(before, *after);
   if (chosen.down_to == 0) {
     if (done) console.print("Removed Postrider's tables.\n");
-  } else {
+  } else if (schema_of(before) > 0 || !after->back().applied) {  // A new database needs no list.
     for (const int number : numbers)
       console.print((chosen.down_to ? "rolled back " : "applied ") + named(before, number) + "\n");
   }
@@ -329,18 +329,21 @@ CommandResult migrate_up(const Call<MigrateOptions>& options, const Session& ses
   return ExitCode::ok;
 }
 
-CommandResult grant_roles(const Session& session, bool print, Console& console) {
+CommandResult grant_roles(const MigrateOptions& chosen, const Session& session, Console& console) {
   static Mutex one_store;  // Stores on one server would race to create the same roles.
   const MutexLock lock(one_store);
   const auto& settings = session.settings();
   auto database = session.backend().database();
   const auto plan = POSTRIDER_TRY(maintenance::plan_grants(
       *database, settings.names, settings.security.role_prefix, session.deadline()));
-  if (print) {
+  if (chosen.print) {
     console.print(fmt::format("{};\n", fmt::join(plan.statements, ";\n")));
     return ExitCode::ok;
   }
   POSTRIDER_TRY(apply_grants(std::move(database), plan, session.deadline()));
+  POSTRIDER_TRY(transact(session, [&](Tables& tables) {
+    return tables.audit({operator_name(chosen.operator_name), chosen.reason}, "grant", "roles", "");
+  }));
   console.print(fmt::format("The roles are ready. Grant them to your logins:\n  {}\n",
                             fmt::join(plan.roles, "\n  ")));
   return ExitCode::ok;
@@ -400,7 +403,7 @@ CommandResult migrate_store(const Call<MigrateOptions>& options, const Session& 
   if (options.flags.grants) {
     if (!options.flags.print)
       POSTRIDER_TRY(migrate_up(options, session, *migrator, steps, console));
-    return grant_roles(session, options.flags.print, console);
+    return grant_roles(chosen, session, console);
   }
   if (options.flags.status) {
     print_status(steps, console);
@@ -417,8 +420,7 @@ CommandResult migrate_store_as_json(const Call<MigrateOptions>& options, const S
   std::string message;
   auto collecting = console.printing_to(message);
   const auto code = collecting.report(migrate_store(options, session, collecting));
-  if (message.ends_with('\n')) message.pop_back();
-  if (code == ExitCode::ok || !message.empty()) console.print(printed({{"message", message}}));
+  if (code == ExitCode::ok || !message.empty()) console.print(text_or_json(true, message, {}));
   return code;
 }
 

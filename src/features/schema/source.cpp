@@ -1,7 +1,9 @@
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "base/try.hpp"
 #include "cli/identity_holder.hpp"
+#include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "features/schema/commands.hpp"
 #include "features/schema/giving_way.hpp"
@@ -42,8 +44,10 @@ CommandResult change_source(const Call<SourceCommandOptions>& options, Console& 
     changed = POSTRIDER_TRY((*setup.*change.apply)(source, who, deadline));
     return {};
   }));
-  console.print(
-      fmt::format("Source {} {}.\n", chosen.name, changed ? change.changed : change.unchanged));
+  console.print(text_or_json(
+      chosen.json,
+      fmt::format("Source {} {}.\n", chosen.name, changed ? change.changed : change.unchanged),
+      {{"source", chosen.name}, {"changed", changed}}));
   return ExitCode::ok;
 }
 

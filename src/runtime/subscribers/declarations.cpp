@@ -8,6 +8,7 @@
 
 #include "base/try.hpp"
 #include "base/utf8.hpp"
+#include "config/warnings.hpp"
 #include "runtime/session/session.hpp"
 #include "tables/job_schedule.hpp"
 #include "values/job_check.hpp"
@@ -114,6 +115,11 @@ Result<void> Declarations::subscribe(const EnqueueRequest& job, Subscription sub
     route.renamed_from = POSTRIDER_TRY(unused_route_name(*this, renamed_from));
   if (const auto faults = validate(route); !faults.empty())
     return unusable_subscriber(policy.job, faults.front());
+  for (const auto& pattern : route.events) {
+    const auto misspelt = config::check_pattern_spelling(name, pattern);
+    if (misspelt && misspelt->severity == FindingSeverity::error)
+      return unusable_subscriber(policy.job, misspelt->what + " " + misspelt->fix);
+  }
   subscribers.push_back(std::move(route));
   definitions.insert_or_assign(policy.job, job);
   return {};

@@ -39,6 +39,11 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     // These convert ASCII text and its bytes. Only SQLite does not do so by itself.
     {"{as_bytes}", "CAST(@ AS BLOB)", "@", "@"},
     {"{as_text}", "CAST(@ AS TEXT)", "@", "@"},
+    // Whether the event `e` has a type that fits the argument; see values/type_pattern.hpp.
+    everywhere("{type_matches}", R"((e.type = @ OR (
+        @ LIKE '%*' AND length(e.type) >= length(@)
+        AND {find}(e.type, replace(@, '*', '')) = 1)))"),
+    {"{find}", "instr", "strpos", "instr"},
     // The argument is a parameter that is given by `bind_list`.
     {"{in}", "IN (SELECT value FROM json_each(@))", "= ANY (@)", "IN @"},
 

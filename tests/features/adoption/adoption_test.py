@@ -170,7 +170,7 @@ class Adoption:
         self.sql("INSERT INTO app_outbox VALUES ('y', 'order.a', NULL, '4')")
 
     def test_a_changed_table_is_reported_and_other_events_still_leave(self):
-        self.assertIn("no table app_outbox", self.adopt(code=69))
+        self.assertIn("no table app_outbox", self.adopt(code=65))
         self.assertIn("own table", self.adopt(table="outbox_events", code=65))
         self.create_outbox()
         self.assertIn("INSERT INTO", self.adopt("--print"))

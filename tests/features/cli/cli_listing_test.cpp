@@ -136,7 +136,7 @@ TEST_F(CliLooks, deliveries_are_listed_shown_and_keep_their_history) {
   EXPECT_THAT(json({"deliveries", "--status", "failed"})["deliveries"], IsEmpty());
   EXPECT_EQ(json({"deliveries", "--event", event, "--history"})["deliveries"].size(), 2U);
   EXPECT_EQ(json({"deliveries", "--aggregate", "order/9"})["deliveries"].size(), 1U);
-  EXPECT_THAT(json({"deliveries", "--route", "other"})["deliveries"], IsEmpty());
+  EXPECT_THAT(json({"deliveries", "--route", "@enqueue"})["deliveries"], IsEmpty());
   const auto shown = shop_.run({"deliveries", "show", id});
   EXPECT_EQ(shown.code, 0);
   EXPECT_THAT(shown.out, AllOf(HasSubstr(id), HasSubstr("failed (history)")));

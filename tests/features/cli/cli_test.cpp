@@ -571,7 +571,7 @@ TEST_F(DeadTest, dead_letters_are_listed_and_shown_without_payload) {
   EXPECT_THAT(shop_.run({"dead", "list"}).out, AllOf(HasSubstr(id), Not(HasSubstr("c4n4ry"))));
   EXPECT_EQ(shop_.run({"dead", "show", "01890a5d-ac96-774b-bcce-b302099a8057"}).code, 65);
   EXPECT_EQ(shop_.run({"dead", "show", "x"}).code, 65);
-  EXPECT_EQ(Json::parse(shop_.run({"dead", "list", "--route", "other", "--format", "json"}).out),
+  EXPECT_EQ(Json::parse(shop_.run({"dead", "list", "--route", "@enqueue", "--format", "json"}).out),
             Json::array());
 }
 
@@ -595,8 +595,7 @@ TEST_F(DeadTest, retry_gives_a_new_life_and_discard_gives_up) {
   shop_.run({"relay"});
   EXPECT_EQ(list().size(), 1U);  // nothing was mended
   EXPECT_EQ(list()[0]["generation"], 2);
-  EXPECT_EQ(shop_.run({"dead", "retry", "--route", "none", "--yes"}).out,
-            "No dead letters match.\n");
+  EXPECT_EQ(shop_.run({"dead", "retry", "--route", "none", "--yes"}).code, 65);
   const auto other_id = shop_.run({"dead", "retry", "00000000-0000-7000-8000-000000000001"});
   EXPECT_THAT(other_id.err, ::testing::HasSubstr("not the ids of events"));
 }
@@ -909,7 +908,7 @@ TEST_F(CliTest, migrate_prints_applies_and_takes_back) {
   EXPECT_EQ(printed.code, 0);
   EXPECT_THAT(printed.out, AllOf(StartsWith("-- 001 "), HasSubstr("CREATE TABLE")));
   EXPECT_THAT(shop_.run({"migrate", "--status"}).out, HasSubstr("no"));
-  EXPECT_THAT(shop_.run({"migrate"}).out, StartsWith("applied 001 "));
+  EXPECT_THAT(shop_.run({"migrate"}).out, StartsWith("The tables are ready."));
   EXPECT_EQ(shop_.run({"migrate"}).out, "The tables are up to date.\n");
   EXPECT_THAT(shop_.run({"migrate", "--status"}).out, HasSubstr("yes"));
   EXPECT_THAT(shop_.run({"migrate", "--down-to", "0", "--yes"}).out, HasSubstr("Removed "));

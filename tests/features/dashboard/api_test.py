@@ -180,7 +180,7 @@ class Api(Deployment):
     def test_an_empty_database_is_migrated_and_takes_an_event_but_no_file_of_the_daemon(self):
         self.cli("migrate", "--down-to", "0", "--yes")
         api = self.start("serve")
-        self.assertIn("applied 001", api.post("migrate").json["message"])
+        self.assertIn("The tables are ready", api.post("migrate").json["message"])
         for payload in ("@postrider.toml", "-"):
             self.assertEqual(api.post("events/emit", type="a", payload=payload).status, 400)
             self.assertEqual(api.post("jobs/enqueue", name="a", queue="b", payload=payload).status, 400)

@@ -169,7 +169,7 @@ class Dashboard(Browser, Sharded):
             self.cli("job", "enqueue", job, "--queue", "billing")
         self.sql("UPDATE outbox_deliveries SET status = 'failed', failure_code = 'exit_1', finished_at = available_at"
                  " WHERE job <> 'report'")
-        self.cli("queue", "pause", "mail")
+        self.cli("queue", "pause", "mail", "--in-advance")
         self.emit(created_at=LONG_AGO)
         self.open(self.start("serve"))
         self.see("No relay is running.")

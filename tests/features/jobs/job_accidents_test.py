@@ -52,7 +52,7 @@ class JobAccidents(Deployment):
 
     def test_a_handler_that_breaks_after_the_start_uses_no_attempts(self):
         for count, script in [(5, None), (10, "exec no-such-interpreter")]:
-            self.cli("queue", "pause", "parcels")
+            self.cli("queue", "pause", "parcels", "--in-advance")
             self.make_jobs(5)
             path = self.handler(script or "true")
             worker = self.worker("--exec", path)

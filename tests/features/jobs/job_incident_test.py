@@ -308,13 +308,13 @@ class OnSqlite(Incident, Deployment):
         return Client(receiver.started["from"]).request("POST", "/", body, {
             "webhook-id": name, "webhook-timestamp": now, "webhook-signature": f"v1,{signature}"})
 
-    def test_a_change_of_a_queue_that_nothing_has_says_so(self):
+    def test_a_change_of_a_queue_that_nothing_has_is_refused(self):
         self.configure(JOB_ROUTE)
         self.enqueue("send", "--queue", "mail")
         for words in (["pause", "mial"], ["limit", "mial", "1/1s"], ["resume", "mial"]):
-            self.assertIn('No job, worker or route has this queue. Did you mean "mail"?', self.cli("queue", *words))
-        for queue in ("mail", "parcels"):
-            self.assertNotIn("No job", self.cli("queue", "pause", queue))
+            self.assertIn("has the queue 'mial'. Did you mean mail?", self.cli("queue", *words, code=65))
+        for words in (["mail"], ["parcels"], ["mial", "--in-advance"]):
+            self.cli("queue", "pause", *words)
         first = self.cli_json("queue", "list", "--page", "--limit", "2")
         rest = self.cli_json("queue", "list", "--page", "--after", first["next"])
         self.assertEqual([[each["queue"] for each in page["queues"]] for page in (first, rest)],

@@ -56,7 +56,8 @@ class Commands(Subscribed):
         self.assertIn("Did you mean mail?", self.cli("route", "show", "mial", code=65))
 
         (self.folder / "invoice.refuses.1").unlink()
-        self.cli(*job["commands"][0].split()[1:], "--yes", "--current-policy")
+        self.assertEqual(job["commands"][0], f"postrider job retry {job['id']}")
+        self.cli("dead", "retry", job["id"], "--yes", "--current-policy")
         self.await_booked("invoice", 3)
         self.assertEqual(self.booked("invoice"), [4, 1, 2, 3])
         self.cli("check")

@@ -213,7 +213,7 @@ class Moves(Subscribed):
                                 "WHERE status = 'pending'")
 
         old = RELAY + job_route("fee", events="a.b", more='serial_key = "{aggregate_id}"')
-        self.cli("queue", "pause", "money")
+        self.cli("queue", "pause", "money", "--in-advance")
         self.write(0)
         self.drain(old)
         worker = self.worker({"invoice": ALL | {"queue": "money", "renamed_from": "fee"}})

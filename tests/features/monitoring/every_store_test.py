@@ -53,7 +53,7 @@ class EveryStore(Sharded):
         self.assertTrue(text.endswith("ok: 2 of 4 stores\nfailed (74): delta\nproblems found: birch\n"), text)
 
         (self.folder / "delta.db").rmdir()
-        self.assertIn("applied 001", self.report("migrate", code=0)["delta"]["result"]["message"])
+        self.assertIn("The tables are ready", self.report("migrate", code=0)["delta"]["result"]["message"])
         self.report("check", code=1)
         self.report("check", "--allow-paused", code=0)
         for words in (["--print"], ["--write", "sql"], ["--down-to", "0", "--even-with-rows"]):

@@ -72,7 +72,7 @@ class Metrics(Deployment):
         self.sql("UPDATE outbox_replays SET state = 'failed'")
         self.make_dead_letters(1)
         self.cli("route", "pause", "log")
-        self.cli("queue", "pause", "mail")
+        self.cli("queue", "pause", "mail", "--in-advance")
         self.cli("job", "enqueue", "send", "--queue", "mail", "--available-at", LONG_AGO)
         relay = self.start("relay", "--loop")
         worker = self.start("worker", "--queue", "parcels", "--exec", "true")

@@ -228,7 +228,7 @@ class OnCall:
         self.assertIn("queue_without_worker", doctor)
         self.assertNotRegex(doctor, "no_route|no_relay")
         self.assertEqual(check("--max-due-age", "36500d", code=0), [])
-        self.cli("queue", "pause", "other")
+        self.cli("queue", "pause", "other", "--in-advance")
         self.assertEqual(queues(), {"mail": (0, True), "other": (0, False)})
 
         self.cli("queue", "resume", "other")

@@ -106,7 +106,9 @@ class Retention:
                      "--content-type", "text/plain")
             found = self.cli_json("events", "--aggregate", f"order/{text}")["events"]
             self.assertEqual([event["aggregate_id"] for event in found], [text])
-            self.assertEqual(self.cli_json("dead", "list", "--route", text, "--type", text), [])
+            one_type = text.replace(";", "").replace("*", "")
+            self.assertEqual(self.cli_json("dead", "list", "--code", text, "--type", one_type), [])
+            self.assertIn("there is no route", self.cli("dead", "list", "--route", text, code=65))
         for name in ('a"; drop table x; --', '"a"', "a`", "a'"):
             for option in ("--schema", "--prefix"):
                 self.cli("migrate", option, name, code=64)

@@ -54,7 +54,7 @@ class SagaParticipant(Deployment):
     def test_a_repeated_command_takes_effect_once_and_is_undone(self):
         self.route_to_stock("stock.*")
         saga = self.place()
-        self.cli("saga", "retry-step", saga, "stock")
+        self.cli("saga", "retry", saga)
         self.relay_until("SELECT 1 FROM outbox_events WHERE type = 'payment.charge'")
         self.cli("saga", "answer", saga, "payment", "refused")
 

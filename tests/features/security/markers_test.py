@@ -60,7 +60,7 @@ CHANGING = """
     inbox discard --all --yes | queue limit default 1/1s | queue pause default | queue resume default
     route pause all | route resume all | route forget gone | route subscribe
     replay --route all --dry-run | replay cancel {replays} | replay resume {replays} | target revive telegram:1 7
-    saga retry-step {sagas} score | saga answer {sagas} score ok | saga skip-step {sagas} stock
+    saga retry {sagas} score | saga answer {sagas} score ok | saga skip-step {sagas} stock
     saga signal {sagas} packing | saga resume {sagas} | saga migrate {sagas} --to 1
     saga reply {sagas} --command-id 01890a5d-ac96-774b-bcce-b302099a8057 --answer ok
     saga repair cancel --saga enrol --stuck --dry-run | saga cancel {sagas} | saga compensate {sagas}
@@ -73,7 +73,7 @@ PARAMETERS: dict[str, dict[str, Any]] = {
     "inbox retry": {"all": True}, "job enqueue": {"name": "reset", "payload": '"c4n4ry-job"'},
     "queue limit": {"rate": "1/1s"}, "replay": {"route": "all"}, "saga answer": {"step": "score", "outcome": "ok"},
     "saga graph": {"name": "place_order"}, "saga migrate": {"to": 1}, "saga purge": {"older_than": "1d"},
-    "saga repair": {"action": "cancel", "saga": "enrol", "stuck": True}, "saga retry-step": {"step": "score"},
+    "saga repair": {"action": "cancel", "saga": "enrol", "stuck": True}, "saga retry": {"step": "score"},
     "saga reply": {"command_id": "01890a5d-ac96-774b-bcce-b302099a8057", "answer": "ok"},
     "saga signal": {"step": "packing"}, "saga skip-step": {"step": "stock"},
     "target revive": {"destination": "telegram:1", "target": 7}}

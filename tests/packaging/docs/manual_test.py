@@ -9,7 +9,7 @@ DEBIAN = SOURCE / "packaging/debian"
 COMPLETIONS = {
     "postrider doc": "doctor",
     "postrider dead ret": "retry",
-    "postrider saga retry-step ID --dry": "--dry-run",
+    "postrider saga retry ID --dry": "--dry-run",
     "postrider relay --loop --log-level war": "warning",
     "postrider status --config postrider.t": "postrider.toml",
 }

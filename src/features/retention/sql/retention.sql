@@ -15,7 +15,7 @@ FROM (
 -- The conditions on the event `e`, apart from its aggregate.
 length(:by_filter) > 0
     AND (length(:by_time) = 0 OR e.created_at <= :before)
-    AND (length(:type) = 0 OR e.type = :type)
+    AND (length(:type) = 0 OR {type_matches :type})
     AND (
       length(:text) = 0
       OR {find}(e.payload, :text) > 0 OR {find}(e.headers, :text) > 0 OR {find_in_bytes :text} > 0

@@ -6,7 +6,7 @@ d.status = 'failed'
   AND d.event_seq >= :after_seq
   AND (d.event_seq > :after_seq OR d.route > :after_route)
   AND (:route IS NULL OR d.route = :route)
-  AND (:event_type IS NULL OR e.type = :event_type)
+  AND (:event_type IS NULL OR {type_matches :event_type})
   AND (:failure_code IS NULL OR d.failure_code = :failure_code)
   AND (:ambiguous IS NULL OR d.ambiguous = (:ambiguous = 1))
 

@@ -12,7 +12,7 @@ class Repairs(Case):
         return self.db.cli("saga", command, flow.id, *words, "--reason=test", codes=codes)
 
     def test_a_failed_undo_is_retried_or_skipped(self):
-        for words, effects in ((["retry-step", "b"], ["undo b", "undo a"]), (["skip-step", "b"], ["undo a"]),
+        for words, effects in ((["retry"], ["undo b", "undo a"]), (["skip-step", "b"], ["undo a"]),
                                (["answer", "b", "ok"], ["undo a"])):
             flow = self.flow(transaction("a"), transaction("b"), refuse("no")).plan("undo b", ("fail", "gone"))
             flow.start().is_stuck("undo_failed")
