@@ -56,7 +56,7 @@ struct RelayScaling {
 struct DrainReport {
   PassReport total;  ///< `sent` and `errors` of all passes, bounded as above
   std::size_t passes = 0;
-  bool drained = false;  ///< nothing is left to send; false when `max_passes` or a stop ended it
+  bool drained = false;  ///< nothing is due; false when `max_passes` or a stop ended it
 };
 
 /// How a loop ended.
@@ -98,8 +98,8 @@ class Relay {
   /// Errors: of the store only. What destinations answered is in the report.
   Result<PassReport> run_once();
 
-  /// Passes until nothing is left to send, at most `max_passes`, with `sleep` between two that sent
-  /// nothing. It waits for retries and for delayed events, timers of sagas among them.
+  /// Passes until nothing is due, at most `max_passes`, with `sleep` between two that sent nothing.
+  /// It leaves the retries, delayed events and timers that are due more than a second later.
   Result<DrainReport> drain(std::optional<std::size_t> max_passes);
 
   /// Runs until `request_stop`: reading ahead, publishing and settling overlap, with the same
