@@ -11,7 +11,7 @@ from harness import BUILD, LONG_AGO, SAGA_ROUTE, Deployment
 UNKNOWN = "01890a5d-ac96-774b-bcce-b302099a8057"
 # These run until they are stopped, or print a script or a file of their own format.
 WITHOUT_JSON = {"worker", "receive", "serve", "dashboard", "top", "flow export", "flow graph", "completion bash",
-                "completion zsh", "completion fish", "route skip-history"}
+                "completion zsh", "completion fish"}
 TYPES = ["order.placed", "order.line.added", "order.", "order", "Order.placed", "orders.listed", "my.order.placed",
          "a_b.x", "aXb.x", "größe.neu"]
 SELECTED = {"order.*": ["order.line.added", "order.placed"], "order.line.*": ["order.line.added"],
