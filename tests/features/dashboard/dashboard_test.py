@@ -192,7 +192,8 @@ class Dashboard(Browser, Sharded):
             self.sql("UPDATE outbox_deliveries SET available_at = strftime('%Y-%m-%dT%H:%M:%f000Z', 'now', ?)"
                      " WHERE status = 'pending'", f"-{minutes} minutes")
             self.use(f'//div[@class="card tile"][starts-with(., "Lag")]/strong[starts-with(., "{minutes}")]')
-            return self.evaluate("[...document.querySelectorAll('.problems .badge, .tile .bad')].map((each) => each.innerText)")
+            return self.evaluate("[...document.querySelectorAll('.problems .badge, .tile .bad')]"
+                                 ".map((each) => each.innerText)")
 
         self.make_dead_letters(1)
         relay = self.start("relay", "--loop")

@@ -22,9 +22,11 @@ class OnPostgres(Agreeing, empty_databases.Postgres):
         self.configure('[alerts]\nmax_lock_wait = "1ms"')
         self.cli("migrate")
         self.hold_lease()
-        self.query("UPDATE outbox_partitions SET owner = NULL, leased_until = NULL, session_lock = NULL WHERE partition = 1")
+        self.query("UPDATE outbox_partitions SET owner = NULL, leased_until = NULL, session_lock = NULL"
+                   " WHERE partition = 1")
         insert = "INSERT INTO outbox_events (type, aggregate_type, aggregate_id) VALUES ('a', 'order', '1')"
-        waiter, threads, holder = self.connect(), self.enterContext(concurrent.futures.ThreadPoolExecutor()), self.connect()
+        waiter, threads = self.connect(), self.enterContext(concurrent.futures.ThreadPoolExecutor())
+        holder = self.connect()  # It is closed first, which ends the wait.
         holder.cursor().execute(insert)
         threads.submit(waiter.cursor().execute, insert)
         self.agree("critical lock_wait writers", "notice partitions_without_owner partitions")

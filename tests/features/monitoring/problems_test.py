@@ -41,19 +41,21 @@ class Agreeing(Deployment):
         for check in json.loads(self.cli("check", "--format=json", code=int(bool(failing)))), serve.get("check").json:
             self.assertEqual((described(check["problems"]), check["ok"]), (wanted, not failing))
             exceeded = {row["check"] for row in check["checks"] if row["exceeded"]}
-            self.assertLessEqual({each["check"] for each in check["problems"] if each["severity"] != "notice"}, exceeded)
+            self.assertLessEqual({each["check"] for each in check["problems"] if each["severity"] != "notice"},
+                                 exceeded)
         self.assertEqual(described(self.cli_json("status")["problems"]), wanted)
         findings = {(each["code"], each["subject"], each["severity"] == "note")
                     for each in serve.get("doctor").json["findings"]}
-        self.assertLessEqual({(each["code"], each["subject"], each["severity"] == "notice") for each in check["problems"]},
-                             findings)
+        self.assertLessEqual({(each["code"], each["subject"], each["severity"] == "notice")
+                              for each in check["problems"]}, findings)
 
         metrics = {series: value for series, value in serve.metrics().items() if "postrider_sample_success" in series
                    or series.startswith("postrider_problem{")}
         names = alerts or {ALERTS[code] for _, code, *_ in failing}
         severities = {severity.replace("paused", "warning") for severity, *_ in failing}
         self.promtool_test(metrics_test.replayed(serve=metrics), {
-            'group by (alertname) (ALERTS{alertstate="firing"})': [f'{{alertname="Postrider{name}"}}' for name in names],
+            'group by (alertname) (ALERTS{alertstate="firing"})':
+                [f'{{alertname="Postrider{name}"}}' for name in names],
             'group by (severity) (ALERTS{alertstate="firing"})': [f'{{severity="{each}"}}' for each in severities]})
 
     def reconfigure(self, more: str) -> None:
