@@ -213,7 +213,7 @@ WHERE event_seq = :seq
 -- name: places_fail_job
 -- The same index.
 UPDATE {schema}{prefix}outbox_deliveries
-SET finished_at = {now}, failure_code = 'handler_retired', status = 'failed',
+SET finished_at = {now}, failure_code = 'handler_retired', status = 'failed', on_failed = 'skip',
   failure_detail = 'only the subscriber that this job route has replaced asks for the event. Discard the job, or restore the subscriber and retry it.'
 WHERE event_seq = :seq
   AND route = :former
@@ -227,6 +227,14 @@ SET finished_at = {now}, failure_code = 'handler_retired', status = 'failed', on
 WHERE event_seq = :seq
   AND route = :route
   AND status = 'pending';
+
+-- name: places_let_pass
+-- The job is about to fail. The same index.
+UPDATE {schema}{prefix}outbox_deliveries
+SET on_failed = 'skip'
+WHERE event_seq = :seq
+  AND route = :route
+  AND status = 'dispatched';
 
 -- name: places_move_failed_job
 -- The same index.

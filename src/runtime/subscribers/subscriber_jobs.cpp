@@ -29,6 +29,17 @@ JobOutcome without_retired_handler(const Session& session, const std::string& ro
                                                     : without_handler(session, route, type);
 }
 
+/// An event that the subscriber excludes must not hold up those that it asks for. If the change
+/// fails, the dead letter does so until an operator discards it.
+JobOutcome stepping_aside(const Session& session, const std::string& route, Seq seq,
+                          JobOutcome outcome) {
+  if (outcome.code != type_is_retired().code) return outcome;
+  static_cast<void>(transact(session, [&](Tables& tables) {
+    return tables.execute_queued("places_let_pass", {{":seq", seq.value()}, {":route", route}});
+  }));
+  return outcome;
+}
+
 }  // namespace
 
 // No process will come for a type that nobody asks for, and its job delays the aggregate's others.
@@ -66,8 +77,9 @@ DivertedJob SubscriberJobs::fit(Task& task) {
   if (!task.event || !is_subscriber(task.job)) return nullptr;
   const auto retired = std::ranges::find(finishing_, task.job.route, &Route::name);
   if (retired != finishing_.end() && !matches(*retired, task.event->type)) {
-    return [&session = session_, route = task.job.route, type = task.event->type] {
-      return without_retired_handler(session, route, type);
+    return [&session = session_, route = task.job.route, type = task.event->type,
+            seq = task.event->seq] {
+      return stepping_aside(session, route, seq, without_retired_handler(session, route, type));
     };
   }
   const MutexLock lock(mutex_);
@@ -75,8 +87,9 @@ DivertedJob SubscriberJobs::fit(Task& task) {
   if (found == by_any_name_.end()) return nullptr;
   const auto& own = found->second;
   if (!matches(own, task.event->type)) {
-    return [&session = session_, route = task.job.route, type = task.event->type] {
-      return without_handler(session, route, type);
+    return [&session = session_, route = task.job.route, type = task.event->type,
+            seq = task.event->seq] {
+      return stepping_aside(session, route, seq, without_handler(session, route, type));
     };
   }
   task.job.route = own.name;

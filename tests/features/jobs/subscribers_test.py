@@ -310,6 +310,19 @@ class OnSqlite(Moves, administered.OnSqlite):
         self.cli("route", "forget", "invoice", "--type=a.new")
         eventually(lambda: self.skip_waits() or "handler_retired" in self.cli("dead", "list"), 0.2)
 
+    def test_the_job_of_a_dropped_type_does_not_halt_its_aggregate(self):
+        self.cli("queue", "pause", "default")
+        old = self.worker({"invoice": ALL | HALT})
+        self.sql.run("INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) "
+                     "VALUES ('k', '0', 'a.dropped', '0')")
+        self.write(3)
+        eventually(lambda: len(self.jobs()) == 2)
+        self.stop(old)
+        self.worker({"invoice": ALL | HALT | {"on": "a.b"}})
+        self.cli("queue", "resume", "default")
+        self.await_booked("invoice", 3)
+        self.assertEqual(self.booked("invoice"), [3])
+
     def test_a_type_registered_for_the_successor_of_a_job_route_waits_for_it(self):
         version = {"invoice": ALL | {"renamed_from": "fee"}}
         old = self.relay(RELAY + job_route("fee", events="a.b"))
