@@ -15,7 +15,7 @@ constexpr std::size_t longest_target = 128;  // The tables take names of up to 2
 Place Place::parse(const std::string& name) {
   if (name == held_place) return {Kind::held};
   const auto mark = name.find('@');
-  if (mark == std::string::npos) return {Kind::route, name};
+  if (mark == std::string::npos || mark == 0) return {Kind::route, name};  // as `enqueue_route`
   const bool is_suspended = std::string_view(name).substr(mark).starts_with(suspended_mark);
   return {Kind::side, name.substr(0, mark),
           name.substr(mark + (is_suspended ? suspended_mark.size() : 1))};

@@ -77,7 +77,7 @@ RouteView view_of(const RouteRegistry& registry, const std::vector<RouteHolder>&
       if (!is_own) view.shared.push_back(definition.route);
       for (const auto& version : definition.versions)
         view.shared.push_back(version.route);
-      view.expects_relay |= owner != subscribers_owner;
+      view.expects_relay |= owner != subscribers_owner && record.registered_by.empty();
     }
     std::ranges::copy(record.side_routes, std::back_inserter(view.shared));
     if (record.owes_jobs && record.route().job && !served.contains(name))

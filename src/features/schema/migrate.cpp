@@ -322,7 +322,7 @@ CommandResult migrate_up(const Call<MigrateOptions>& options, const Session& ses
   const auto routes =
       POSTRIDER_TRY(runtime::register_routes(session, Deadline::after(bookkeeping_timeout)));
   if (schema_of(steps) > 0 && !routes.empty())
-    console.print(fmt::format("registered routes: {}\n", fmt::join(routes, ", ")));
+    console.note(fmt::format("registered routes: {}\n", fmt::join(routes, ", ")));
   console.print(
       !applied ? "The tables are up to date.\n"
                : "The tables are ready. Next: start your workers, or postrider relay for routes\n");

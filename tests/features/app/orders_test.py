@@ -110,7 +110,7 @@ class OnPostgres(administered.OnPostgres):
         self.cli("route", "forget", "app.orders.message")
         self.cli("route", "forget", "app.orders.message", code=65)
         place(4)
-        eventually(lambda: not self.sql.count("outbox_unrouted"))
+        eventually(lambda: sent() == 4 and not self.sql.count("outbox_unrouted"))
         self.stop(loop)
         self.assertEqual((sent(), self.sql.count("outbox_deliveries WHERE kind = 'job'")), (4, 3))
 

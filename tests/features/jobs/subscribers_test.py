@@ -273,7 +273,7 @@ class Moves(Subscribed):
         self.await_booked("invoice", 0)
         self.assertIn("missing from outbox_stored_routes", self.cli("check", code=1))
         self.cli("verify", "--accept-loss", "--reason=replayed")
-        self.cli("check")
+        self.cli("verify")
 
     def test_a_worker_reads_only_while_no_relay_runs(self):
         self.worker({"invoice": ALL})

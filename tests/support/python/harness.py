@@ -225,6 +225,7 @@ class Deployment(unittest.TestCase):
     def configure_only_jobs(self):
         path = self.folder / "postrider.toml"
         path.write_text(path.read_text().partition("[[routes]]")[0])
+        self.cli("migrate")  # This withdraws the route.
 
     def run_program(self, *words, code=0, stdin=""):
         done = subprocess.run(words, cwd=self.folder, env=self.environment, input=stdin, text=True,

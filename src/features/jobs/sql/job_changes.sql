@@ -9,6 +9,12 @@ WHERE d.id {in :id_list}
   AND (d.status = 'pending' OR (d.status = 'dispatched' AND d.cancel_requested_at IS NULL))
 {for_update};
 
+-- name: job_known_ids
+-- Jobs and deliveries in any state. Primary key.
+SELECT CAST(d.id AS CHAR(36))
+FROM {schema}{prefix}outbox_deliveries AS d {by_id}
+WHERE d.id {in :id_list};
+
 -- name: job_cancel
 -- Ends waiting jobs, and asks running ones to stop. MariaDB assigns from left to right, so status is
 -- last. Primary key.
