@@ -67,7 +67,10 @@ class Rows:
         columns = {table: sorted(set(self.query(self.COLUMNS.format(table))) - CHANGED_COLUMNS.get(table, set()))
                    for table in tables - {"postrider_schema"}}
         before = {table: self.rows(table, names) for table, names in columns.items()}
-        self.cli("migrate")
+        # With its routes, the command would also register those.
+        text = (self.folder / "postrider.toml").read_text()
+        (self.folder / "steps.toml").write_text(text.partition("[[routes]]")[0])
+        self.cli("migrate", "--config=steps.toml")
         for table, names in columns.items():
             self.assertEqual(self.rows(table, names), before[table], table)
 

@@ -96,6 +96,7 @@ class Grants:
             self.sql(f"REVOKE ALL ON {table} FROM {self.name}_relay")
         as_owner = f"--store={self.environment['POSTRIDER_STORE']}"
         self.act_as(self.login("relay"))
+        self.sql("DELETE FROM outbox_stored_routes")
         self.sql("INSERT INTO outbox_stored_routes (id, routes) VALUES (1, ?)", APP_ROUTES)
         self.emit()
         for command in "relay", "route forget app.message":

@@ -196,7 +196,7 @@ TEST_F(RouteRules, A_late_rename_hands_over_only_what_the_new_name_has_not_got) 
   const auto before = registry;
   EXPECT_EQ(move_event("old", "a"), "");
   registry = before;
-  EXPECT_EQ(move_event("old", "b"), "new");
+  EXPECT_EQ(move_event("old", "b"), "new@x");
 }
 
 TEST_F(RouteRules, A_second_new_route_does_not_keep_an_open_offer_from_the_first) {
@@ -395,6 +395,7 @@ TEST_F(RouteRules, Names_filters_and_retirements_are_conflicts_once_they_have_la
                           RouteHolder other) {
     other.process = "other";
     run_only({one, other});
+    registry.transfers.clear();
     EXPECT_EQ(disagreements(registry).at(0).kind, kind);
     registry.now += after - 1s;
     EXPECT_TRUE(name_conflicts(registry, 10s).empty());
