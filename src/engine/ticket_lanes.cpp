@@ -17,7 +17,7 @@ Result<bool> is_foreign(JobStore& store, const Ticket& ticket, Timestamp now, De
     const auto own = POSTRIDER_TRY(read_store_identity(tables));
     if (own && own->id == ticket.store) return false;
     const SqlParameters id{{":id", ticket.delivery_id.value().to_string()}};
-    const auto job = POSTRIDER_TRY(tables.first<std::string>("latest_row_of_job", id));
+    const auto job = POSTRIDER_TRY(tables.first<std::int64_t>("job_exists", id));
     return !job.has_value();
   });
 }

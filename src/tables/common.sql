@@ -63,6 +63,13 @@ WHERE name = 'search_path'
           ELSE has_schema_privilege(t.schemaname, 'USAGE')
         END));
 
+-- name: job_exists
+-- Any generation counts. Primary key.
+SELECT 1
+FROM {schema}{prefix}outbox_deliveries
+WHERE id = {id}
+  AND kind = 'job';
+
 -- name: latest_rows_of_jobs
 -- The latest generations of the jobs that had these ids. Primary key, and the index on
 -- (event_seq, route, generation).

@@ -406,7 +406,7 @@ class OnPostgres(OnServer, ProgramTest):
                 self.cli("migrate", "--adopt", "app_outbox")
                 if follows_the_runbook:
                     self.cli("migrate", "--release", "app_outbox")
-                    sql.run("DELETE FROM postrider_audit")
+                    sql.run("DELETE FROM postrider_audit; DELETE FROM outbox_stored_routes")
                 errors = subprocess.run(
                     [need("psql"), "-X", copy.url()], input=data, capture_output=True, check=True
                 ).stderr
