@@ -7,9 +7,16 @@ import release
 from harness import BUILD, SOURCE, Deployment
 
 LAST = release.read_recording(release.SCHEMAS[-1])
-# Users gain from the removal of this command, and UPGRADING.md says what to do instead.
-REMOVED = "simulate"
-SHOWN = {line for line in LAST["shown.txt"].splitlines() if line.split()[1] != REMOVED}
+# Users gain from the removal of these commands, and UPGRADING.md says what to do instead.
+REMOVED = re.compile(r"\b(simulate|route skip-history)\b")
+
+
+def as_listed(text):
+    """The help no longer lists this name, which the program still accepts."""
+    return text.replace("saga retry-step", "saga retry")
+
+
+SHOWN = {as_listed(line) for line in LAST["shown.txt"].splitlines() if not REMOVED.match(line.partition(" ")[2])}
 KEYS = {line for line in SHOWN if line.startswith("key ")}
 
 # UPGRADING.md has a line for each of these.
@@ -37,6 +44,9 @@ class Interface(Deployment):
                          {"command", "flag", "route", "parameter", "metric", "label", "header"})
         self.assertEqual(SHOWN - KEYS - release.interface(self, SOURCE), set())
 
+    def test_the_former_name_of_saga_retry_is_accepted(self):
+        self.assertEqual(self.cli("saga", "retry-step", "--help"), self.cli("saga", "retry", "--help"))
+
     def test_the_up_scripts_of_every_release_are_unchanged(self):
         released = {line for schema in release.SCHEMAS
                     for line in release.read_recording(schema)["interface.txt"].splitlines() if ".up.sql " in line}
@@ -46,8 +56,8 @@ class Interface(Deployment):
     def test_every_command_keeps_its_arguments_choices_and_defaults(self):
         recorded = set()
         for words, text in re.findall(r"(?ms)^\$ postrider (.*?)--help\n(.*?)(?=^\$ |\Z)", LAST["help.txt"]):
-            if words.strip() != REMOVED:
-                recorded.update(arguments_in(words.split(), text))
+            if not REMOVED.match(words):
+                recorded.update(arguments_in(as_listed(words).split(), text))
         self.assertIn("postrider replay --rate defaults to 1000", recorded)
         self.assertEqual(recorded - {line for page in release.help_pages(self) for line in arguments_in(*page)},
                          CHANGED_DEFAULTS)

@@ -473,7 +473,8 @@ class OnSqlite(Moves, administered.OnSqlite):
     def test_what_cannot_work_is_a_warning(self):
         key = 'serial_key = "{aggregate_id}"'
         routes = job_route("fee", more=key) + job_route("tax", more=key).replace("charge", "tax")
-        worker = self.worker({"tax": ALL | {"on": "b.paid twice", "queue": "fees"}, "messages": ["order.placed"]}, routes)
+        version = {"tax": ALL | {"on": "b.paid twice", "queue": "fees"}, "messages": ["order.placed"]}
+        worker = self.worker(version, routes)
         eventually(lambda: "message_handler_not_fed" in worker.log())
         for pattern in ("not_fed.*order.placed", "job_without_handler.*charge", "serial_key_shared", "misspelt"):
             self.assertRegex(worker.log(), pattern)
