@@ -239,6 +239,7 @@ class Routes(Deployed, administered.OnSqlite):
         self.cli("migrate", self.config(second))
         for name in "new", "feed":
             self.cli("route", "resume", name, self.config(second))
+        self.drain(second)
         self.drain(second + route("own", "internal", "user.*") + route("gone", events="lone"))
 
         sent = {name: sorted(self.sent(name)) for name in ("old", "internal", "partner", "heir", "gone")}
@@ -250,7 +251,7 @@ class Routes(Deployed, administered.OnSqlite):
         self.write(0)
         self.emit("user.reset", 1)
         for events in "*", "a.*":
-            self.released("relay --drain", route("feed", events=events))
+            self.released("relay --drain", route("audit", events="*") + route("feed", events=events))
         for words in ["migrate"], ["route", "resume", "feed"], ["relay", "--drain"]:
-            self.cli(*words, self.config(route("feed")))
+            self.cli(*words, self.config(route("audit", events="*") + route("feed")))
         self.assertEqual((self.sent("feed"), self.sql.count("outbox_owed WHERE route LIKE 'feed@%'")), ([0], 1))
