@@ -85,7 +85,7 @@ bool DeploymentChecker::is_exempt(std::string_view reason) {
 // ---- who has to get an event
 
 void DeploymentChecker::on_heard(DeployedProcess& process) {
-  process.is_heard = true;
+  process.is_heard = process.was_heard = true;
   if (!process.stores_routes) return;
   declared_.close_ended(run_.now(), last_seq());
   for (const auto& route : process.configuration.routes) {
@@ -486,7 +486,8 @@ std::string_view DeploymentChecker::reason_to_miss(const Fate& fate, char lineag
   const auto is_given_up = [&](const Declaration* asker) {
     const auto& name = asker->route.name;
     const auto has_run = [&](const Declaration& each) {
-      return each.route.name == name && each.last_seq >= fate.event->seq.value();
+      return each.route.name == name && each.process->was_heard &&
+             each.last_seq >= fate.event->seq.value();
     };
     return !declared_.any(has_run) && declared_.any([&](const Declaration& each) {
       return each.route.renamed_from == name && !each.route.asks_for(*fate.event);

@@ -56,7 +56,8 @@ struct DeployedProcess {
   bool is_heard = false;              ///< The database has to know that it runs.
   Instant ended_at = Instant::max();  ///< It has stopped or crashed then.
   bool has_left = false;              ///< It has told the database that it stops.
-  bool only_registers = false;        ///< It is a call of `subscribe`.
+  bool only_registers = false;        ///< It is a call of `subscribe` or `migrate`.
+  bool was_heard = false;             ///< It has not ended before its first lease call.
 
   /// After this time, the database has to know that the process does not run.
   [[nodiscard]] Instant may_count_until() const;

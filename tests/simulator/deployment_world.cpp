@@ -187,11 +187,16 @@ class DeploymentWorld {
       processes_.run_for(2 * deployed_lease_time);
     }
     write();
-    const auto transactions = registry.transactions();
+    if (is_at_rest()) return;
+    processes_.run_for(crash_shows_after);  // Subscribers become absent a term after their stop.
+    if (!is_at_rest()) history_.violate("G25", "the registry does not come to rest");
+  }
+
+  // One transaction may begin to count an absence.
+  bool is_at_rest() {
+    const auto transactions = processes_.registry().transactions();
     processes_.run_for(deployed_lease_time);
-    // One more may begin to count an absence.
-    if (registry.transactions() > transactions + 1)
-      history_.violate("G25", "the registry does not come to rest");
+    return processes_.registry().transactions() <= transactions + 1;
   }
 
   Run& run_;
