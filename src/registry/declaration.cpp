@@ -24,6 +24,11 @@ Result<std::string> path_of(const std::string& url, std::string_view example) {
     return unusable(
         fmt::format("'{}' has a host, which a file URL cannot have. Write {}.", url, example));
   }
+  // Environment files keep these, and the name would silently be that of another file.
+  if (path.ends_with(' ') || path.ends_with('\t') || path.ends_with('\r') || path.contains(" #")) {
+    return unusable("the name of the file ends with a space or a comment. Remove that, as in " +
+                    std::string(example) + ".");
+  }
   return path;
 }
 

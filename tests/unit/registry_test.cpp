@@ -97,6 +97,8 @@ TEST(Registry, knows_what_a_sqlite_url_cannot_say) {
   EXPECT_THAT(store_error("sqlite:"), HasSubstr("names no file. Write sqlite:app.db"));
   EXPECT_THAT(store_error("sqlite://app.db"),
               HasSubstr("has a host, which a file URL cannot have"));
+  for (const auto* const url : {"sqlite:app.db ", "sqlite:app.db # the shop"})
+    EXPECT_THAT(store_error(url), HasSubstr("ends with a space or a comment"));
   EXPECT_THAT(store_error("sqlite:app.db", {"s", ""}), HasSubstr("SQLite has no schemas"));
 }
 
