@@ -30,9 +30,9 @@ var (
 // A step returns a *StepError if it was refused or has failed, and the function may then take another
 // path. Its only other error is ErrSagaSuspended.
 //
-// A method cannot have type parameters, so the steps that return a value are functions: Transaction,
-// TransactionWith, Step, StepWith, Call, Wait, Child and Map. A value passes through JSON, even on the
-// first run. A number in an interface arrives as a json.Number, so that it keeps its digits.
+// The steps that return a value are functions: Transaction, TransactionWith, Step, StepWith, Call,
+// Wait, Child and Map. A value passes through JSON, even on the first run. A number in an interface
+// arrives as a json.Number, so that it keeps its digits.
 type Saga[Tx any] struct {
 	ID, Name, Key string
 	// Version is the one with which this saga has started. Compare it to keep old steps for old sagas.

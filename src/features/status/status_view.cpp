@@ -14,6 +14,7 @@
 #include "features/routes/subscribers.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/problem_view.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -83,7 +84,8 @@ std::string routes_text(Status status, const std::vector<std::string>& routes,
   auto rows = rows_of(status, routes);
   if (rows.empty()) return {};
   const auto is_counted = [&](const DeliveryCounts& row) {
-    return row.route.empty() || std::ranges::count(recording, row.route) > 0;
+    return row.route.empty() || row.route.starts_with(subscriber_prefix) ||
+           std::ranges::count(recording, row.route) > 0;
   };
   std::vector<Fields> lines;
   const auto add = [&](const DeliveryCounts& row, bool has_count) {
