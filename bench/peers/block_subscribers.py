@@ -79,8 +79,8 @@ def subscriber_jobs(bench: Bench, name: str) -> Figures:
 
 BLOCKS = [
     *on_both_databases("subscriber_writers", [ORDERED, RIVER], subscriber_writers, profile="subscribers", goals=[
-        Goal("commits while three subscribers keep up", "per_s", ORDERED, [RIVER], "1 or more")]),
+        Goal("commits while three subscribers keep up", "per_s", ORDERED, [RIVER], "1.1 or more")]),
     *on_both_databases("subscriber_jobs", list(CONTESTANTS), subscriber_jobs, [
-        Goal("jobs of three subscribers", "per_s", ORDERED, [RIVER], "0.7 or more"),
+        Goal("jobs of three subscribers", "per_s", ORDERED, [RIVER], "2 or more"),
         Goal("jobs of three subscribers", "per_s", UNORDERED, [RIVER])], once=[UNORDERED], profile="subscribers"),
 ]

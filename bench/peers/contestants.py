@@ -185,8 +185,9 @@ class PostriderWorker(Worker):
 
 
 def open_subscriber_jobs(subscribers: int) -> str:
-    """Returns a query that also counts the jobs which the relay has not created yet."""
-    return f"{PostriderWorker.open_jobs} + {subscribers} * (SELECT count(*) FROM outbox_events WHERE routed_at IS NULL)"
+    """Returns a query that also counts the jobs without a row, and those of unrouted events."""
+    return (f"{PostriderWorker.open_jobs} + (SELECT coalesce(sum(events), 0) FROM outbox_owed)"
+            f" + {subscribers} * (SELECT count(*) FROM outbox_events WHERE routed_at IS NULL)")
 
 
 class EmbeddedCpp(PostriderWorker):

@@ -4,6 +4,7 @@
 postrider_library(engine
   SOURCES
     attempt_desk.hpp attempt_desk.cpp
+    backlog_store.hpp backlog_store.cpp
     call_lane.hpp
     inbox_processor.hpp inbox_processor.cpp
     job_scheduler.hpp job_scheduler.cpp
@@ -13,6 +14,8 @@ postrider_library(engine
     receiver.cpp
     relay.cpp
     relay_engine.hpp relay_engine.cpp
+    reserving_fetch.hpp reserving_fetch.cpp
+    reserving_store.hpp reserving_store.cpp
     route_member.hpp route_member.cpp
     route_registry_store.hpp
     shared_routes.hpp shared_routes.cpp

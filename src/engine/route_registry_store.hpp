@@ -13,7 +13,8 @@
 
 namespace postrider::engine {
 
-/// A transaction that has locked all partitions, so no event is routed while it lasts.
+/// A transaction that has locked all partitions, so no event is routed while it lasts. It has also
+/// locked all subscribers and given their reserved jobs rows, so no owed event has started.
 class RegistryTransaction {
  public:
   virtual ~RegistryTransaction() = default;

@@ -5,7 +5,6 @@ postrider_library(observe
     blocked_work.hpp
     census.hpp census.cpp
     exporter.hpp exporter.cpp
-    forwarding_job_store.hpp
     forwarding_runner.hpp
     health.hpp health.cpp
     histogram_batch.hpp

@@ -10,9 +10,9 @@
 #include <prometheus/histogram.h>
 
 #include "base/id_table.hpp"
-#include "observe/forwarding_job_store.hpp"
 #include "observe/forwarding_runner.hpp"
 #include "observe/histogram_batch.hpp"
+#include "values/forwarding_job_store.hpp"
 
 namespace postrider::observe {
 namespace {

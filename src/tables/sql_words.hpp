@@ -124,6 +124,9 @@ inline constexpr std::string_view instance =
     "id, saga, version, fingerprint, saga_key, state, saga_data, progress, failure_code, "
     "stuck_reason, row_version, started_at, updated_at, finished_at, next_timer_at, parent_id";
 
+inline constexpr std::string_view subscriber_key =
+    "(s.route || '/' || e.aggregate_type || '/' || e.aggregate_id)";
+
 inline constexpr auto all = std::to_array<store::Placeholder>({
     {"{event_columns}", event_columns, event_columns, event_columns},
     {"{event_filter}", event_filter, event_filter, event_filter},
@@ -154,6 +157,27 @@ inline constexpr auto all = std::to_array<store::Placeholder>({
      "CAST(floor(extract(epoch FROM @)) AS bigint)", "TIMESTAMPDIFF(SECOND, '1970-01-01', @)"},
     {"{uuid}", "@", "CAST(CAST(@ AS text) AS uuid)", "@"},
     {"{id}", ":id", "{uuid :id}", ":id"},
+    // For backlogs.sql. PostgreSQL runs a statement for arrays of rows, and the others for each row.
+    {"{row}", ":@", "@", ":@"},
+    // The argument is the word that joins the arrays to the statement.
+    {"{blocks}", "",
+     "@ unnest(:in_route, :in_start, :in_bits, :in_rest, :in_hashes)"
+     " AS n (in_route, in_start, in_bits, in_rest, in_hashes)",
+     ""},
+    // ANY keeps PostgreSQL from joining in any other way than by the primary key.
+    {"{is_block}", "route = :in_route AND first_seq = :in_start",
+     "route = ANY (ARRAY[in_route]) AND first_seq = ANY (ARRAY[in_start])",
+     "route = :in_route AND first_seq = :in_start"},
+    // The serial key of the subscriber `s` for the event `e`, if it is not too long.
+    {"{subscriber_key}", subscriber_key, subscriber_key,
+     "concat(s.route, '/', e.aggregate_type, '/', e.aggregate_id)"},
+    // The dead letter `d` holds up that key. These are the conditions of the index of halted jobs.
+    {"{halts_subscriber_key}",
+     "d.status = 'failed' AND d.current = 1 AND d.on_failed = 'halt' AND d.serial_key = "
+     "{subscriber_key}",
+     "coalesce(d.status = 'failed' AND d.on_failed = 'halt' AND d.current AND d.serial_key IS NOT "
+     "NULL, false) AND d.serial_key = {subscriber_key}",
+     "d.halted_serial_key = {subscriber_key}"},
     // For `verify`.
     // PostgreSQL reads its clock once for each of the two columns.
     {"{stored_as_routed}", "e.routed_at <= e.created_at",

@@ -58,6 +58,8 @@ postrider_library(values
     route_registry.hpp transfer.hpp
     sql_call.hpp
     stored_routes.hpp stored_routes.cpp
+    forwarding_job_store.hpp
+    reservations.hpp reservations.cpp
     subscriber.hpp subscriber.cpp
     target_state.cpp
     trace_scope.cpp

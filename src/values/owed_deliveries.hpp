@@ -3,12 +3,15 @@
 /// An owed event has no row in outbox_deliveries. Operators still list it as a pending delivery,
 /// under an id that is derived from the event's number and the route.
 
+#include <algorithm>
 #include <array>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string_view>
 
+#include <postrider/clock.hpp>
 #include <postrider/ids.hpp>
 
 #include "base/digest.hpp"
@@ -17,6 +20,19 @@ namespace postrider {
 
 /// A row of outbox_owed has a bit for this many numbers.
 inline constexpr std::int64_t seqs_per_owed_row = 60;
+
+[[nodiscard]] inline std::int64_t owed_row_of(std::int64_t seq) {
+  return seq - seq % seqs_per_owed_row;
+}
+
+[[nodiscard]] inline std::int64_t owed_bit_of(std::int64_t seq) {
+  return std::int64_t{1} << (seq % seqs_per_owed_row);
+}
+
+/// A writer may supply any `created_at`, but every database can store the years 1970 to 9999.
+[[nodiscard]] inline Timestamp in_storable_years(Timestamp time) {
+  return std::clamp(time, Timestamp(), Timestamp(std::chrono::seconds(253'402'214'400)));
+}
 
 /// Returns a UUID of version 8, whose last seven bytes are the low ones of `seq`.
 [[nodiscard]] inline DeliveryId owed_delivery_id(std::string_view route, Seq seq) {

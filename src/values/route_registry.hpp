@@ -76,6 +76,9 @@ struct RouteRecord {
   /// Who has stored the route, for as long as no process has had it. The first one redefines it.
   std::string registered_by;
 
+  Timestamp rebuilt_at;
+  Timestamp history_at;
+
   Presence presence = Presence::unknown;
   bool owes_jobs = false;             ///< Readers owe it its events, and make none of its jobs.
   Timestamp unheld_since;             ///< It is zero while the route has a process.
@@ -118,6 +121,8 @@ struct RouteRegistry {
   std::set<std::string> readers;  ///< the processes that own partitions
   /// The routes that a reader lacks, each with the process that holds its lease, if any.
   std::map<std::string, std::string> route_leases;
+  /// How many rows `outbox_subscribers` has, if the store has that table.
+  std::optional<std::size_t> subscriber_rows;
   std::map<std::string, std::int64_t> owed;  ///< the last event that each place is owed
 };
 

@@ -2,6 +2,7 @@
 /// \file
 /// A *subscriber* is a job route that is named after its job. See docs/internals/subscribers.md.
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,6 +23,8 @@ inline constexpr std::string_view subscriber_prefix = "subscriber.";
 /// still counts after the job has got another name or queue.
 [[nodiscard]] std::optional<TaskReceipt> subscriber_receipt(const Job& job);
 
+/// This much of a subscriber's key fits behind any name, so a rename cuts it at the same place.
+inline constexpr std::size_t max_own_key_bytes = 190;
 /// A serial key that begins with this belongs to the subscriber alone, and follows its name.
 [[nodiscard]] std::string own_key_prefix(const std::string& route);
 [[nodiscard]] std::string renamed_key(const std::string& key, const std::string& former_route,

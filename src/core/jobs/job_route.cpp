@@ -12,9 +12,6 @@
 namespace postrider::core {
 namespace {
 
-/// This much of a subscriber's key fits behind any name, so a rename cuts it at the same place.
-constexpr std::size_t own_key_bytes = 190;
-
 // Without a part, or empty, it is no key: such a job waits for nobody, as a delivery of an event
 // without an aggregate does.
 std::string fill_in(const EventTemplate& key, const Event& event) {
@@ -53,7 +50,7 @@ NewDelivery JobRoute::delivery_of(const Event& event, DeliveryId id) const {
     key = fill_in(from, event);
     // Aggregates whose long ids begin alike then share a key, which still keeps each one's order.
     if (key.starts_with(own_key_prefix_))
-      key.resize(utf8_prefix(key, own_key_prefix_.size() + own_key_bytes).size());
+      key.resize(utf8_prefix(key, own_key_prefix_.size() + max_own_key_bytes).size());
     if (key.size() <= JobPolicy::most_key_bytes) return;
     fail(delivery, job_code::key_too_long, too_long(name, key));
     key.clear();

@@ -90,8 +90,11 @@ void EventRouter::add_for_other_process(RelayEntry& entry, const KnownRoute& sto
   if (std::ranges::any_of(entry.undecided, is_sent) || std::ranges::any_of(entry.rows, is_stored))
     return;
   if (stored.job && std::ranges::count(entry.owed_to, stored.index) > 0) return;
-  if (stored.job && stored.is_suspended && leases_.store_owes())
+  if (stored.job && stored.is_suspended && leases_.store_owes()) {
+    entry.has_jobs |= stored.is_reserved_from;
+    pass_.report().jobs += stored.is_reserved_from ? 1 : 0;
     return events_.owe(entry, stored.index, Order::aggregate);
+  }
   if (stored.job) return add_job(entry, *stored.job, claimed);
   if (leases_.store_owes()) return events_.owe(entry, stored.index, route.order);
   RelayItem item;

@@ -36,7 +36,7 @@ struct RelayEntry {
   bool was_sent = false;               ///< on any route
   FewItems undecided;
   std::vector<NewDelivery> rows;  ///< to be stored when all is decided
-  bool has_jobs = false;          ///< among the rows: workers wait for them
+  bool has_jobs = false;          ///< as rows or owed: workers wait for them
   /// The items of `rows` that block their lanes once these are drafted.
   std::vector<ItemId> lane_heads;
   std::vector<std::size_t> owed_to;  ///< The settle owes the event to the routes of these numbers.

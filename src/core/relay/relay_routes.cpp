@@ -5,12 +5,14 @@
 #include <utility>
 
 #include "values/place.hpp"
+#include "values/reservations.hpp"
 
 namespace postrider::core {
 
 KnownRoute::KnownRoute(Route definition, std::size_t number)
     : route(std::move(definition)), index(number) {
   if (route.job) job.emplace(route);
+  is_reserved_from = needs_no_rows(route);
 }
 
 // Headers that cannot be read might have matched, so such an event becomes a dead letter on every

@@ -21,7 +21,8 @@ struct KnownRoute {
   Route route;
   std::optional<JobRoute> job;  ///< If this is set, nothing of the route is ever queued or sent.
   std::size_t index;
-  bool is_suspended = false;  ///< An own route takes no events, and a stored one makes no jobs.
+  bool is_suspended = false;      ///< An own route takes no events, and a stored one makes no jobs.
+  bool is_reserved_from = false;  ///< Its owed events are jobs, for which workers wait.
   /// A side place takes only the events that the route with this index does not.
   std::optional<std::size_t> beside;
 };

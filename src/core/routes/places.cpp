@@ -103,6 +103,24 @@ std::set<std::string> routes_in_transfer(const RouteRegistry& registry) {
   return names;
 }
 
+bool is_reserved_from(const RouteRecord& record) {
+  return record.presence != Presence::of_handlers &&
+         std::ranges::all_of(definitions_of(record),
+                             [](const Route* each) { return needs_no_rows(*each); });
+}
+
+std::vector<StoredSubscriber> subscribers_of(const RouteRegistry& registry) {
+  std::vector<StoredSubscriber> subscribers;
+  for (const auto& [name, record] : registry.routes) {
+    if (!is_reserved_from(record)) continue;
+    auto& subscriber = subscribers.emplace_back(stored_subscriber_of(record.route()));
+    subscriber.rebuilt_at = record.rebuilt_at;
+    subscriber.history_at = record.history_at;
+    subscriber.may_reserve = !record.is_absent() && !is_in_transfer(registry, name);
+  }
+  return subscribers;
+}
+
 std::string target_of(const RouteHolder& holder) {
   return holder.route.job ? target_of_jobs(holder.route) : without_variant(holder.destination);
 }

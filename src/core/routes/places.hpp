@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "values/reservations.hpp"
 #include "values/route_registry.hpp"
 
 namespace postrider::core {
@@ -29,6 +30,11 @@ using RouteHolders = std::vector<const RouteHolder*>;
 /// Such a place sends nothing, so that no event overtakes the work that is being moved.
 [[nodiscard]] bool is_in_transfer(const RouteRegistry& registry, const std::string& place);
 [[nodiscard]] std::set<std::string> routes_in_transfer(const RouteRegistry& registry);
+
+/// Tells whether workers take the route's owed events themselves, so that no relay makes its jobs.
+[[nodiscard]] bool is_reserved_from(const RouteRecord& record);
+/// Returns what `outbox_subscribers` has to hold.
+[[nodiscard]] std::vector<StoredSubscriber> subscribers_of(const RouteRegistry& registry);
 
 // ---- targets
 

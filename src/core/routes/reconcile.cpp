@@ -477,7 +477,7 @@ class Reconciler {
     const bool has_only_passes =
         !holders.empty() && std::ranges::none_of(holders, &RouteHolder::loops);
     record.owes_jobs = record.is_absent() || has_only_passes || registry_.owed.contains(name) ||
-                       in_transfer_.contains(name);
+                       in_transfer_.contains(name) || is_reserved_from(record);
   }
 
   RouteRegistry& registry_;

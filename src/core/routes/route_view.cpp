@@ -15,8 +15,10 @@ namespace {
 bool must_suspend(const RouteRegistry& registry, const RouteHolder& own) {
   const auto& name = own.route.name;
   if (registry.routes.contains(name) && find_in_force(registry, name) == nullptr) return false;
-  return !may_serve(registry, own) || is_in_transfer(registry, name) ||
-         (own.route.job && registry.owed.contains(name));
+  const auto* const record = find_in_force(registry, name);
+  const bool awaits_jobs = own.route.job && registry.owed.contains(name) &&
+                           (record == nullptr || !is_reserved_from(*record));
+  return !may_serve(registry, own) || is_in_transfer(registry, name) || awaits_jobs;
 }
 
 /// Requires: none of the routes of `own` is suspended.
@@ -56,6 +58,7 @@ void RouteView::add_to(LeaseGrant& grant) const {
   grant.shared_routes = shared;
   grant.owed_job_routes = owed_jobs;
   grant.suspended_routes = suspended;
+  grant.suspended_routes.append_range(reserved_from);
 }
 
 RouteView view_of(const RouteRegistry& registry, const std::vector<RouteHolder>& own,
@@ -80,7 +83,9 @@ RouteView view_of(const RouteRegistry& registry, const std::vector<RouteHolder>&
       view.expects_relay |= owner != subscribers_owner && record.registered_by.empty();
     }
     std::ranges::copy(record.side_routes, std::back_inserter(view.shared));
-    if (record.owes_jobs && record.route().job && !served.contains(name))
+    if (is_reserved_from(record)) view.reserved_from.push_back(name);
+    if (is_reserved_from(record) ||
+        (record.owes_jobs && record.route().job && !served.contains(name)))
       view.owed_jobs.push_back(name);
   }
   // Of two routes with one job and queue, the first takes the event. A subscriber may be new.
@@ -110,7 +115,9 @@ bool are_stored_equally(const RouteRegistry& one, const RouteRegistry& other) {
   const auto have_same_absence = [](const auto& first, const auto& second) {
     return first.second.absence == second.second.absence;
   };
+  const auto subscribers = subscribers_of(other).size();
   return std::ranges::equal(one.routes, other.routes, have_same_absence) &&
+         one.subscriber_rows.value_or(subscribers) == subscribers &&
          encode_stored_routes(stored_routes_of(one)) ==
              encode_stored_routes(stored_routes_of(other)) &&
          encode_route_states(one) == encode_route_states(other);

@@ -18,6 +18,7 @@ struct RouteView {
   std::vector<Route> shared;
   std::vector<std::string> owed_jobs;
   std::vector<std::string> suspended;
+  std::vector<std::string> reserved_from;  ///< They are owed their events, also as own routes.
   /// When the relay has to look again even though no lease has changed, as a crash changes none.
   milliseconds valid_for{0};
   bool has_work = false;       ///< A transfer is under way.

@@ -194,7 +194,8 @@ std::optional<Transfer> next_transfer(const RouteRegistry& registry,
   for (const auto& [place, last_seq] : registry.owed) {
     const auto* const record = find_in_force(registry, place);
     if (record == nullptr || !record->route().job || is_blocked(place)) continue;
-    if (!record->is_absent()) return Transfer{transfer::MakeJobs{}, place};
+    if (!record->is_absent() && !is_reserved_from(*record))
+      return Transfer{transfer::MakeJobs{}, place};
   }
   return std::nullopt;
 }

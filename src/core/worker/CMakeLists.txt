@@ -13,6 +13,7 @@ postrider_subject(worker
     heartbeats.hpp heartbeats.cpp
     job_store_calls.hpp job_store_calls.cpp
     release_brake.hpp release_brake.cpp
+    reservation_plan.hpp reservation_plan.cpp
     result_queue.hpp result_queue.cpp
     running_attempts.hpp running_attempts.cpp
     slot_gathering.hpp

@@ -108,7 +108,7 @@ void AttemptJudge::decide_by_cause(AttemptFacts&& attempt, const AttemptEnd& end
   }
   if (!std::holds_alternative<JobOutcome>(end)) return decide_unfinished(attempt, end);
   const bool may_wait =
-      !job.serial && !attempt.by_ticket && suspicion_of(job) == JobSuspicion::none;
+      !attempt.is_awaited && !attempt.by_ticket && suspicion_of(job) == JobSuspicion::none;
   decide(job, std::move(attempt.about), end, may_wait);
 }
 

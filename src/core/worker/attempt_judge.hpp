@@ -21,7 +21,8 @@ struct AttemptFacts {
   Job job;
   Notice about;  ///< the job's ids and names, and the dispatch id
   bool by_ticket = false;
-  bool waits = false;  ///< It is known not to have begun.
+  bool is_awaited = false;  ///< Another job may wait until its result is recorded.
+  bool waits = false;       ///< It is known not to have begun.
   bool recalled = false;
   bool stop_asked = false;
   bool cut_off = false;  ///< It was asked to stop because heartbeats fail.

@@ -29,6 +29,7 @@ void RunningAttempts::open(Task&& task, Instant fetched_at, bool by_ticket) {
   attempt.deadline = fetched_at + attempt.timeout;
   attempt.last_deadline = fetched_at + std::max(task.job.timeout_limit, attempt.timeout);
   attempt.by_ticket = by_ticket;
+  attempt.is_awaited = task.job.serial && has_successors_;
   attempt.bytes = task_bytes(task);
   bytes_ += attempt.bytes;
   if (member_ != nullptr) member_->on_opened(task.job.queue, attempt.bytes, step_.now());

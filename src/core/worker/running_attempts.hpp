@@ -55,7 +55,10 @@ class RunningAttempts {
                   AttemptJudge& judge, GroupMember* member);
 
   /// A fetch has been answered. Call it before `open`.
-  void on_fetched() { suspects_.on_fetched(); }
+  void on_fetched(bool has_successors) {
+    suspects_.on_fetched();
+    has_successors_ = has_successors;
+  }
   /// Requires: a slot is free, and the dispatch is new.
   void open(Task&& task, Instant fetched_at, bool by_ticket);
   /// Frees the slot and returns the attempt for the judge. It is empty for an unknown dispatch.
@@ -140,6 +143,7 @@ class RunningAttempts {
   std::set<std::pair<Instant, DispatchId>> timers_;
   std::vector<Job> newly_stuck_;
   std::size_t bytes_ = 0;
+  bool has_successors_ = false;  // of the last fetch
   StartLine line_;
   HandlerWatch watch_;
   JobIsolation suspects_;

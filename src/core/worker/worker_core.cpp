@@ -106,7 +106,7 @@ void WorkerCore::on(worker_input::Taken& taken) {
     take_plan_.wake(step_.now());
   if (shares_.on_fetched(taken.batch, step_.now())) take_plan_.wake(step_.now());
   if (member_ != nullptr) member_->on_fetched(taken.batch, step_.now());
-  attempts_.on_fetched();
+  attempts_.on_fetched(taken.batch.holds_slots);
   step_.expect(taken.batch.tasks.size());
   for (auto& task : taken.batch.tasks)
     admit(std::move(task), taken.asked_at, Call::fetch);

@@ -77,7 +77,7 @@ void WorkerCore::ask_starts() {
 
 void WorkerCore::on(worker_input::TicketsStarted& started) {
   POSTRIDER_ASSERT(started.answers.size() <= tickets_.asked());
-  attempts_.on_fetched();
+  attempts_.on_fetched(true);
   for (auto& answer : started.answers)
     admit_ticket(tickets_.next_answered(), answer);
   if (!started.failure) return calls_.on_success(Call::start);

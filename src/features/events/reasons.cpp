@@ -7,6 +7,7 @@
 
 #include "features/common/halted_keys.hpp"
 #include "features/common/readers.hpp"
+#include "runtime/routes/backlog_tables.hpp"
 #include "runtime/routes/route_places.hpp"
 #include "values/subscriber.hpp"
 
@@ -146,6 +147,9 @@ Result<void> Explainer::read_routes() {
   unserved_ = POSTRIDER_TRY(runtime::unserved_routes(*tables_));
   for (const auto& [owner, group] : stored_routes_) {
     if (relay_running_) std::ranges::copy(group.owed_jobs, std::back_inserter(unserved_));
+  }
+  for (const auto& subscriber : POSTRIDER_TRY(runtime::read_subscribers(*tables_))) {
+    if (subscriber.may_reserve) std::erase(unserved_, subscriber.route);
   }
   return {};
 }

@@ -14,5 +14,6 @@ postrider_feature(jobs
     job_result.cpp
     job_search.hpp job_search.cpp
     job_view.hpp job_view.cpp
+    owed_jobs.hpp owed_jobs.cpp
     queue.cpp
-  SQL sql/job_backlog.sql sql/job_changes.sql sql/job_search.sql)
+  SQL sql/job_backlog.sql sql/job_changes.sql sql/job_search.sql sql/owed_jobs.sql)

@@ -14,8 +14,10 @@
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
 #include "features/jobs/commands.hpp"
+#include "features/jobs/job_batches.hpp"
 #include "features/jobs/job_search.hpp"
 #include "features/jobs/job_view.hpp"
+#include "features/jobs/owed_jobs.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -27,7 +29,10 @@ constexpr const char* no_such_job =
 Result<JobDetail> read_job(const std::string& given, const Session& session) {
   const auto id = POSTRIDER_TRY(id_of(given, "a job"));
   const auto operations = session.backend().job_operations();
+  auto tables = tables_of(session);
+  auto owed = POSTRIDER_TRY(find_owed_job(tables, DeliveryId(id)));
   auto job = POSTRIDER_TRY(operations->job(DeliveryId(id), session.deadline()));
+  if (!job && owed) return *std::move(owed);
   // Only the first id brings the failures of all generations.
   if (job && job->first_id.value() != id)
     job = POSTRIDER_TRY(operations->job(job->first_id, session.deadline()));
@@ -60,11 +65,17 @@ Result<std::vector<ShownError>> errors_of(const JobDetail& job, const Session& s
 Result<JobAnswer> cancel_one_job(const Session& session, const DeliveryId& id,
                                  const Operator& who) {
   const auto operations = session.backend().job_operations();
-  const auto job = POSTRIDER_TRY(operations->job(id, session.deadline()));
-  if (job && !job->delivery.finished_at) {
-    auto tables = tables_of(session);
-    POSTRIDER_TRY(check_no_saga_needs(tables, job->job, job->delivery.event_seq));
+  auto tables = tables_of(session);
+  if (const auto owed = POSTRIDER_TRY(find_owed_job(tables, id))) {
+    const FoundJob found{owed->delivery.event_seq, id};
+    const auto changes = POSTRIDER_TRY(change_jobs(JobAction::cancel, {&found, 1}, who, session));
+    const auto ended = POSTRIDER_TRY(operations->job(id, session.deadline()));
+    if (changes.changed > 0 && ended && ended->delivery.status == DeliveryStatus::cancelled)
+      return JobAnswer{JobAnswer::Kind::changed, DeliveryStatus::cancelled};
   }
+  const auto job = POSTRIDER_TRY(operations->job(id, session.deadline()));
+  if (job && !job->delivery.finished_at)
+    POSTRIDER_TRY(check_no_saga_needs(tables, job->job, job->delivery.event_seq));
   if (job && holds_up_its_key(*job)) {
     DeadFilter letter;
     letter.ids = {job->delivery.id};
@@ -166,12 +177,14 @@ CommandResult run_job_cancel(const Call<JobSearchOptions>& options, Console& con
 CommandResult run_job_reschedule(const Call<JobOptions>& options, Console& console) {
   const auto due =
       POSTRIDER_TRY(due_of(options.flags.event.available_at, options.flags.event.delay));
-  return run_job_change({"was rescheduled.", "only a waiting job can be rescheduled"}, options,
-                        console,
-                        [&](const Session& session, const DeliveryId& id, const Operator& who) {
-                          return session.backend().job_operations()->reschedule(
-                              id, due, who, std::nullopt, session.deadline());
-                        });
+  return run_job_change(
+      {"was rescheduled.", "only a waiting job can be rescheduled"}, options, console,
+      [&](const Session& session, const DeliveryId& id, const Operator& who) -> Result<JobAnswer> {
+        POSTRIDER_TRY(
+            transact(session, [&](Tables& tables) { return give_row_in_order(tables, id); }));
+        return session.backend().job_operations()->reschedule(id, due, who, std::nullopt,
+                                                              session.deadline());
+      });
 }
 
 }  // namespace postrider::cli

@@ -1,10 +1,13 @@
 #include "features/jobs/job_batches.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "features/jobs/owed_jobs.hpp"
+#include "runtime/routes/backlog_tables.hpp"
 #include "store/common/headers_codec.hpp"
 #include "store/common/list_parameters.hpp"
 #include "tables/job_writing.hpp"
@@ -19,11 +22,21 @@ std::vector<std::string> row_ids_of(std::span<const FoundJob> jobs) {
   return ids;
 }
 
+Result<void> give_missing_rows(Tables& tables, std::span<const FoundJob> jobs) {
+  std::vector<DeliveryId> ids(jobs.size());
+  std::ranges::transform(jobs, ids.begin(), &FoundJob::row);
+  runtime::OwedSeqs owed;
+  for (const auto& job : POSTRIDER_TRY(find_owed_jobs(tables, ids)))
+    owed[job.delivery.route].push_back(job.delivery.event_seq.value());
+  return runtime::give_owed_jobs_rows(tables, std::move(owed));
+}
+
 /// `action` names the statement and the lines of the audit log. Returns how many were changed.
 Result<std::size_t> update_open_jobs(const std::string& action, std::span<const FoundJob> jobs,
                                      const Operator& who, const Session& session) {
   if (jobs.empty()) return std::size_t{0};
   return transact(session, [&](Tables& tables) -> Result<std::size_t> {
+    POSTRIDER_TRY(give_missing_rows(tables, jobs));
     const auto locked = POSTRIDER_TRY(
         tables.values<std::string>(action + "_lock", {store::id_list(row_ids_of(jobs))}));
     if (locked.empty()) return std::size_t{0};

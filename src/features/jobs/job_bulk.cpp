@@ -10,11 +10,13 @@
 
 #include "cli/api_call.hpp"
 #include "cli/bulk_change.hpp"
+#include "cli/given.hpp"
 #include "features/common/named_ids.hpp"
 #include "features/events/successors.hpp"
 #include "features/jobs/job_batches.hpp"
 #include "features/jobs/job_list.hpp"
 #include "features/jobs/job_view.hpp"
+#include "features/jobs/owed_jobs.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -196,6 +198,19 @@ class JobsChange final : public BulkChange {
   std::vector<std::string> new_ids_;
 };
 
+Result<void> check_jobs_exist(const Session& session, std::vector<std::string> given) {
+  std::vector<DeliveryId> ids;
+  ids.reserve(given.size());
+  for (const auto& each : given)
+    ids.emplace_back(POSTRIDER_TRY(id_of(each, "a job")));
+  auto tables = tables_of(session);
+  std::set<Uuid> owed;
+  for (const auto& job : POSTRIDER_TRY(find_owed_jobs(tables, ids)))
+    owed.insert(job.first_id.value());
+  std::erase_if(given, [&](const auto& each) { return owed.contains(*id_of(each, "a job")); });
+  return check_ids_exist(session, given, "job list");
+}
+
 CommandResult run_bulk(const BulkAction& action, const Call<JobSearchOptions>& options,
                        Console& console) {
   if (const auto fault = selection_fault(options.flags); !fault.empty())
@@ -207,8 +222,7 @@ CommandResult run_bulk(const BulkAction& action, const Call<JobSearchOptions>& o
   }
   const auto session = POSTRIDER_TRY(open_session(options, console));
   // The API reports how many of its ids it has skipped, as a page may show rows that are gone.
-  if (options.api_caller.empty())
-    POSTRIDER_TRY(check_ids_exist(session, options.flags.all_ids(), "job list"));
+  if (options.api_caller.empty()) POSTRIDER_TRY(check_jobs_exist(session, options.flags.all_ids()));
   return JobsChange(action, options, session, console).run();
 }
 

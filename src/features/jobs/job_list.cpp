@@ -11,6 +11,7 @@
 #include "cli/api_call.hpp"
 #include "features/common/paging.hpp"
 #include "features/jobs/job_view.hpp"
+#include "features/jobs/owed_jobs.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -110,10 +111,14 @@ Result<std::vector<JobDetail>> details_of(std::span<const FoundJob> jobs, const 
   JobFilter filter;
   for (const auto& job : jobs)
     filter.rows.push_back(job.row);
+  auto tables = tables_of(session);
+  auto owed = POSTRIDER_TRY(find_owed_jobs(tables, filter.rows));
   auto page = POSTRIDER_TRY(session.backend().job_operations()->jobs(filter, session.deadline()));
   std::map<DeliveryId, JobDetail*> by_row;
-  for (auto& detail : page.jobs)
-    by_row[detail.delivery.id] = &detail;
+  for (auto* const found : {&owed, &page.jobs}) {
+    for (auto& detail : *found)
+      by_row[detail.delivery.id] = &detail;
+  }
   for (const auto& job : jobs) {
     if (auto* const detail = by_row[job.row]) details.push_back(std::move(*detail));
   }

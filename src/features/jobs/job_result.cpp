@@ -12,6 +12,7 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "features/jobs/commands.hpp"
+#include "features/jobs/owed_jobs.hpp"
 #include "tables/tables.hpp"
 
 namespace postrider::cli {
@@ -36,8 +37,11 @@ auto result_columns(StoredResult& row) {
 Result<std::optional<StoredResult>> await_result(Tables& tables, const Uuid& id,
                                                  Deadline deadline) {
   for (;; std::this_thread::sleep_for(result_poll_interval)) {
-    const auto rows =
+    const auto owed = POSTRIDER_TRY(find_owed_job(tables, DeliveryId(id)));
+    auto rows =
         POSTRIDER_TRY(tables.select("job_result", {{":id", id.to_string()}}, result_columns));
+    if (owed)
+      rows.push_back({id.to_string(), std::string(to_string(owed->delivery.status)), "", {}});
     if (rows.empty()) return std::optional<StoredResult>();
     const auto& found = rows.front();
     if (!found.is_open() || deadline.passed()) return std::optional(found);

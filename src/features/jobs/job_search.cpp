@@ -6,6 +6,7 @@
 #include <compare>
 #include <limits>
 #include <set>
+#include <span>
 #include <tuple>
 #include <utility>
 
@@ -20,8 +21,11 @@
 #include "features/common/paging.hpp"
 #include "features/common/saga_work.hpp"
 #include "features/common/time_window.hpp"
+#include "features/jobs/owed_jobs.hpp"
 #include "store/common/list_parameters.hpp"
 #include "values/job_check.hpp"
+#include "values/owed_deliveries.hpp"
+#include "values/reservations.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -62,6 +66,19 @@ auto slice_columns(SliceRow& row) {
 FoundJob found_job_of(const SliceRow& row) {
   return {Seq(row.place.event_seq), DeliveryId(Uuid::parse(row.row).value()),
           parse_delivery_status(row.status).value_or(DeliveryStatus::pending)};
+}
+
+/// A row that a job has got since it was read as owed takes its place.
+void add_owed_jobs(const std::vector<JobDetail>& owed, std::vector<SliceRow>& rows) {
+  std::set<JobPlace> stored;
+  for (const auto& row : owed.empty() ? std::span<SliceRow>() : rows)
+    stored.insert(row.place);
+  for (const auto& job : owed) {
+    const JobPlace place{job.delivery.event_seq.value(), job.delivery.route};
+    const auto id = job.first_id.value().to_string();
+    if (!stored.contains(place))
+      rows.push_back({place, id, id, std::string(to_string(job.delivery.status)), "", {}});
+  }
 }
 
 /// The name is checked, because with quotes in it a viewer could probe the values of other headers.
@@ -141,20 +158,27 @@ class JobScan {
         upwards_(action == JobAction::retry || action == JobAction::rerun),
         variant_(options.status == "failed" || action == JobAction::discard || needs_causes(options)
                      ? "_failed"
-                     : "") {}
+                     : ""),
+        finds_owed_(variant_.empty() && !upwards_) {}
 
   /// An id stands for the latest generation of its job, unless the row was counted.
   Result<JobMatches> of_ids(const std::vector<std::string>& given, bool is_counted) {
     std::vector<std::string> ids;
-    for (const auto& each : given)
-      ids.push_back(POSTRIDER_TRY(id_of(each, "a job")).to_string());
+    std::vector<DeliveryId> maybe_owed;
+    for (const auto& each : given) {
+      const auto id = POSTRIDER_TRY(id_of(each, "a job"));
+      ids.push_back(id.to_string());
+      if (finds_owed_) maybe_owed.emplace_back(id);
+    }
     auto parameters = conditions_;
-    parameters.insert(parameters.end(), {store::id_list(ids),
-                                         {":is_counted", is_counted ? "yes" : ""},
-                                         {":low", std::int64_t{0}},
+    parameters.insert(parameters.end(), {{":low", std::int64_t{0}},
                                          {":high", std::numeric_limits<std::int64_t>::max()}});
-    const auto named =
+    const auto owed = POSTRIDER_TRY(find_owed_jobs(tables_, maybe_owed, parameters));
+    parameters.insert(parameters.end(),
+                      {store::id_list(ids), {":is_counted", is_counted ? "yes" : ""}});
+    auto named =
         POSTRIDER_TRY(tables_.select("job_search_ids", std::move(parameters), slice_columns));
+    add_owed_jobs(owed, named);
     std::vector<SliceRow> rows;
     // The errors of a range are read at once, and these rows may be far apart.
     for (const auto& row : named) {
@@ -191,9 +215,15 @@ class JobScan {
 
  private:
   Result<void> find_range() {
+    const auto owed = finds_owed_ ? POSTRIDER_TRY(owed_bounds(tables_)) : std::nullopt;
+    finds_owed_ = owed.has_value();
     const auto bounds =
         POSTRIDER_TRY(tables_.select<std::int64_t, std::int64_t>("job_search_bounds"));
     std::tie(first_, last_) = bounds.at(0);
+    if (owed) {
+      first_ = last_ == 0 ? owed->first : std::min(first_, owed->first);
+      last_ = std::max(last_, owed->second);
+    }
     const auto& after = options_.after;
     const auto tilde = after.find('~');
     if (tilde != std::string::npos) last_ = POSTRIDER_TRY(cursor_number(after.substr(tilde + 1)));
@@ -207,8 +237,10 @@ class JobScan {
       pass(searched);
       return {};
     }
-    const auto found = POSTRIDER_TRY(
+    const auto waiting = POSTRIDER_TRY(find_owed_job(tables_, DeliveryId(*id)));
+    auto found = POSTRIDER_TRY(
         tables_.select("job_search_place", {{":id", id->to_string()}}, place_columns));
+    if (waiting) found.push_back({waiting->delivery.event_seq.value(), waiting->delivery.route});
     if (found.empty())
       return bad_input("--after names a job that is unknown or purged. Start again without it.");
     after_ = found.front();
@@ -234,9 +266,14 @@ class JobScan {
 
   /// Returns the number of the slice's last event.
   Result<std::int64_t> search_slice(std::int64_t rows) {
-    const auto reach = POSTRIDER_TRY(
+    auto reach = POSTRIDER_TRY(
         tables_.first<std::int64_t>((upwards_ ? "job_search_up" : "job_search_down") + variant_,
                                     {{":start", upwards_ ? low_ : high_}, {":rows", rows}}));
+    if (finds_owed_) {
+      const auto owed_reach = POSTRIDER_TRY(tables_.first<std::int64_t>(
+          "owed_jobs_down", {{":start", high_}, {":rows", rows / seqs_per_owed_row}}));
+      reach = std::max(reach, owed_reach);
+    }
     const auto end = std::clamp(reach.value_or(upwards_ ? high_ : low_), low_, high_);
     auto found = POSTRIDER_TRY(upwards_ ? slice(low_, end) : slice(end, high_));
     pass(end);
@@ -247,8 +284,12 @@ class JobScan {
   Result<std::vector<SliceRow>> slice(std::int64_t low, std::int64_t high) {
     auto parameters = conditions_;
     parameters.insert(parameters.end(), {{":low", low}, {":high", high}});
-    return with_wanted_errors(POSTRIDER_TRY(
-        tables_.select("job_search_slice" + variant_, std::move(parameters), slice_columns)));
+    std::vector<JobDetail> owed;
+    if (finds_owed_) owed = POSTRIDER_TRY(owed_jobs_in_slice(tables_, low, parameters));
+    auto rows = POSTRIDER_TRY(
+        tables_.select("job_search_slice" + variant_, std::move(parameters), slice_columns));
+    add_owed_jobs(owed, rows);
+    return with_wanted_errors(std::move(rows));
   }
 
   Result<std::vector<SliceRow>> with_wanted_errors(std::vector<SliceRow> rows) {
@@ -319,6 +360,7 @@ class JobScan {
   Tables& tables_;
   const bool upwards_;
   const std::string variant_;  // the suffix of the statements' names
+  bool finds_owed_;            // Jobs without a row may match.
   std::int64_t first_ = 0;     // the events of the whole search
   std::int64_t last_ = 0;
   std::int64_t low_ = 0;  // those that are left

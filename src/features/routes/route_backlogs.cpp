@@ -183,6 +183,9 @@ Result<Backlogs> read_route_backlogs(BacklogSource& source) {
   core::reconcile(*registry, {});  // No relay may have noticed a crash yet.
   Backlogs backlogs;
   for (const auto& [route, events, oldest] : *owed) {
+    // The backlog of a subscriber that has workers is reported as the jobs of its queue.
+    const auto* const record = core::find_in_force(*registry, route);
+    if (record != nullptr && core::is_reserved_from(*record) && !record->is_absent()) continue;
     auto& backlog = backlogs.emplace_back(owed_backlog(
         *registry, route, events, source.age_of(oldest), settings.relay.retention.events));
     backlog.paused = std::ranges::count(*paused, route) > 0;

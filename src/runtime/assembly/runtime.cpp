@@ -20,6 +20,7 @@
 #include "runtime/monitoring/service_reporter.hpp"
 #include "runtime/receiver/receiver_watch.hpp"
 #include "runtime/replay/replay_service.hpp"
+#include "runtime/routes/backlog_tables.hpp"
 #include "runtime/routes/removed_routes.hpp"
 #include "runtime/session/privilege_check.hpp"
 #include "runtime/subscribers/handler_warnings.hpp"
@@ -135,7 +136,9 @@ Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOp
   });
   queues_ = options.queues;
   const auto job_store = [this] {
-    return with_defined_options(session_.backend().job_store(), definitions_);
+    return engine::with_reservations(
+        with_defined_options(session_.backend().job_store(), definitions_), backlog_store_of,
+        subscriber_jobs_.reserved(), system_clock());
   };
   worker_ = std::make_unique<engine::WorkerEngine>(
       observe::metered(JobStoreFactory(job_store), monitoring_.metrics, monitoring_.health,

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "observe/forwarding_job_store.hpp"
+#include "values/forwarding_job_store.hpp"
 
 namespace postrider::housekeeping {
 namespace {
 
-class PatientJobStore final : public observe::ForwardingJobStore {
+class PatientJobStore final : public ForwardingJobStore {
  public:
   PatientJobStore(const runtime::Session& session, const std::atomic<milliseconds>* longest)
       : ForwardingJobStore(session.backend().job_store()), session_(session), longest_(longest) {}

@@ -2,6 +2,7 @@
 postrider_subject(routes
   USES session
   SOURCES
+    backlog_tables.hpp backlog_tables.cpp
     destinations.hpp destinations.cpp
     health_report.hpp health_report.cpp
     job_moves.cpp

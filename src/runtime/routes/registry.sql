@@ -4,7 +4,8 @@
 -- Primary keys.
 SELECT {now}, (SELECT max(seq) FROM {schema}{prefix}outbox_events),
   (SELECT routes FROM {schema}{prefix}outbox_stored_routes WHERE id = 1),
-  (SELECT states FROM {schema}{prefix}outbox_stored_routes WHERE id = 1);
+  (SELECT states FROM {schema}{prefix}outbox_stored_routes WHERE id = 1),
+  (SELECT count(*) FROM {schema}{prefix}outbox_subscribers);
 
 -- name: registry_set_states
 -- Primary key.

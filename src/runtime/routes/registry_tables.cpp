@@ -7,7 +7,9 @@
 #include <fmt/format.h>
 
 #include "base/urgent_scope.hpp"
+#include "core/routes/places.hpp"
 #include "core/routes/succession.hpp"
+#include "runtime/routes/backlog_tables.hpp"
 #include "runtime/routes/route_history.hpp"
 #include "runtime/routes/route_places.hpp"
 #include "runtime/routes/stored_routes.hpp"
@@ -18,9 +20,11 @@ namespace postrider::runtime {
 namespace {
 
 Result<void> read_registry_head(Tables& tables, RouteRegistry& registry) {
-  const auto rows = POSTRIDER_TRY(
-      tables.select<Timestamp, std::int64_t, std::string, std::string>("registry_head"));
-  const auto& [now, last_seq, routes, states] = rows.at(0);
+  const auto rows =
+      POSTRIDER_TRY(tables.select<Timestamp, std::int64_t, std::string, std::string, std::size_t>(
+          "registry_head"));
+  const auto& [now, last_seq, routes, states, subscribers] = rows.at(0);
+  registry.subscriber_rows = subscribers;
   registry.now = now;
   registry.last_seq = last_seq;
   const auto stored = POSTRIDER_TRY(decode_stored_routes(routes));
@@ -206,7 +210,9 @@ Result<void> change_in_pages(Tables& tables, const Operator& who, bool is_relay,
                              std::size_t page_events) {
   RouteRegistry before;
   RouteRegistry after;
+  std::vector<StoredSubscriber> subscribers;
   POSTRIDER_TRY(change_stored_routes(tables, [&](StoredRoutes& stored) -> Result<void> {
+    subscribers = POSTRIDER_TRY(end_all_reservations(tables));
     after = before = POSTRIDER_TRY(read_registry_parts(tables));
     POSTRIDER_TRY(restore_from_history(tables, after, is_relay));
     SqlRegistryTransaction transaction(tables, who, before.last_seq, page_events);
@@ -214,6 +220,7 @@ Result<void> change_in_pages(Tables& tables, const Operator& who, bool is_relay,
     stored = stored_routes_of(after);
     return {};
   }));
+  POSTRIDER_TRY(store_subscribers(tables, subscribers, core::subscribers_of(after)));
   return write_registry_rows(tables, before, after);
 }
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "core/routes/places.hpp"
 #include "core/routes/registration.hpp"
 #include "engine/route_member.hpp"
 #include "runtime/routes/own_routes.hpp"
@@ -159,7 +160,8 @@ class RegisteredStore final : public SharingStore {
       const auto& name = own.route.name;
       const bool is_stored = registry.routes.contains(name);
       return last_seen_.routes.contains(name) != is_stored ||
-             (own.loops && is_stored && registry.routes.at(name).owes_jobs);
+             (own.loops && is_stored && registry.routes.at(name).owes_jobs &&
+              !core::is_reserved_from(registry.routes.at(name)));
     };
     view.add_to(grant);
     return view.suspended.empty() && std::ranges::none_of(own_, has_changed);

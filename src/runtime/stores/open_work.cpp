@@ -84,7 +84,8 @@ Result<void> discard_open_work(Tables& tables) {
   for (const auto* statement :
        {"open_work_fence", "open_work_discard_holds", "open_work_discard_events",
         "open_work_discard_deliveries", "open_work_discard_sagas", "open_work_discard_saga_locks",
-        "open_work_discard_messages", "open_work_discard_replays", "open_work_discard_owed"}) {
+        "open_work_discard_messages", "open_work_discard_replays", "open_work_discard_owed",
+        "open_work_discard_reservations"}) {
     POSTRIDER_TRY(tables.execute(statement));
   }
   POSTRIDER_TRY(tables.execute("witnesses_clear"));

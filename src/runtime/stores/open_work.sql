@@ -24,6 +24,10 @@ FROM (SELECT sum(o.events) AS events FROM {schema}{prefix}outbox_owed AS o GROUP
 -- No route is behind any more.
 DELETE FROM {schema}{prefix}outbox_owed;
 
+-- name: open_work_discard_reservations
+-- Their events are no longer owed.
+DELETE FROM {schema}{prefix}outbox_reservations;
+
 -- name: open_work_fence
 -- Waits for a relay that is committing, and makes it read again.
 UPDATE {schema}{prefix}outbox_partitions

@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
-#include "observe/forwarding_job_store.hpp"
 #include "tables/job_writing.hpp"
 #include "tables/tables.hpp"
+#include "values/forwarding_job_store.hpp"
 #include "values/job_hooks.hpp"
 
 namespace postrider::runtime {
@@ -42,7 +42,7 @@ bool apply_definition(const EnqueueRequest& defined, Task& task) {
   return has_changed || job.hooks != nullptr;
 }
 
-class DefiningJobStore final : public observe::ForwardingJobStore {
+class DefiningJobStore final : public ForwardingJobStore {
  public:
   DefiningJobStore(std::unique_ptr<JobStore> store, const JobDefinitions& definitions)
       : ForwardingJobStore(std::move(store)), definitions_(definitions) {}

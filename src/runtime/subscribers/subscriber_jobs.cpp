@@ -1,11 +1,14 @@
 #include "runtime/subscribers/subscriber_jobs.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <ranges>
 #include <utility>
 
 #include <postrider/handlers.hpp>
 
 #include "core/routes/registration.hpp"
+#include "runtime/routes/backlog_tables.hpp"
 #include "runtime/routes/stored_routes.hpp"
 #include "values/subscriber.hpp"
 
@@ -34,7 +37,8 @@ JobOutcome without_retired_handler(const Session& session, const std::string& ro
 JobOutcome stepping_aside(const Session& session, const std::string& route, Seq seq,
                           JobOutcome outcome) {
   if (outcome.code != type_is_retired().code) return outcome;
-  static_cast<void>(transact(session, [&](Tables& tables) {
+  static_cast<void>(transact(session, [&](Tables& tables) -> Result<void> {
+    POSTRIDER_TRY(give_owed_jobs_rows(tables, {{route, {seq.value()}}}));
     return tables.execute_queued("places_let_pass", {{":seq", seq.value()}, {":route", route}});
   }));
   return outcome;
@@ -62,6 +66,11 @@ JobOutcome without_handler(const Session& session, const std::string& route,
   return outcome;
 }
 
+void SubscriberJobs::finish(const std::vector<Route>& retired) {
+  finishing_ = retired;
+  follow({}, {});
+}
+
 void SubscriberJobs::follow(const std::vector<Route>& subscribers, const RouteRegistry& registry) {
   std::map<std::string, Route> found;
   for (const auto& route : subscribers) {
@@ -69,8 +78,14 @@ void SubscriberJobs::follow(const std::vector<Route>& subscribers, const RouteRe
     for (const auto& name : core::other_names_of(registry, route))
       found.try_emplace(name, route);
   }
-  const MutexLock lock(mutex_);
-  by_any_name_ = std::move(found);
+  std::vector<std::string> names;
+  std::ranges::transform(finishing_, std::back_inserter(names), &Route::name);
+  names.append_range(std::views::keys(found));
+  {
+    const MutexLock lock(mutex_);
+    by_any_name_ = std::move(found);
+  }
+  reserved_.set_routes(std::move(names));
 }
 
 DivertedJob SubscriberJobs::fit(Task& task) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/mutex.hpp"
+#include "engine/reserving_store.hpp"
 #include "runtime/session/session.hpp"
 #include "runtime/subscribers/diverted_jobs.hpp"
 #include "values/route_registry.hpp"
@@ -23,14 +24,17 @@ class SubscriberJobs {
   explicit SubscriberJobs(const Session& session) : session_(session) {}
 
   /// Requires: no job has been fitted yet.
-  void finish(const std::vector<Route>& retired) { finishing_ = retired; }
+  void finish(const std::vector<Route>& retired);
   void follow(const std::vector<Route>& subscribers, const RouteRegistry& registry);
   /// Gives the job the name of its handler here, or diverts it if that does not take its type.
   [[nodiscard]] DivertedJob fit(Task& task);
+  /// `follow` tells it under which names the worker's subscribers may be stored.
+  [[nodiscard]] engine::ReservedJobs& reserved() { return reserved_; }
 
  private:
   const Session& session_;
   std::vector<Route> finishing_;
+  engine::ReservedJobs reserved_;
   Mutex mutex_;
   std::map<std::string, Route> by_any_name_ POSTRIDER_GUARDED_BY(mutex_);
 };

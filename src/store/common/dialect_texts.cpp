@@ -156,15 +156,24 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     {"{rows_keeping_event}", "{routes_owed_event}", "{routes_owed_event}",
      "{routes_owed_event} /*!80000 + (SELECT count(*) FROM {schema}{prefix}outbox_owed WHERE "
      "guard_seq = e.seq) */"},
-    // Each route with the number of its owed events, and the time of the first.
+    // Each route with the number of its owed events, and the time of the first. A subscriber also has
+    // the queue and the name of those jobs, two times before which none was due, how many of them
+    // run, and since when.
     everywhere("{owed_totals}", R"(SELECT t.route, t.events, coalesce(
         (SELECT {waits_since} FROM {schema}{prefix}outbox_events AS e {by_seq}
          WHERE {is_first_owed}),
-        o.newest_at)
+        o.newest_at),
+        s.queue, s.job, s.history_at,
+        (SELECT e.routed_at FROM {schema}{prefix}outbox_events AS e {by_seq} WHERE {is_first_owed}),
+        (SELECT CAST(sum(r.jobs) AS {integer}) FROM {schema}{prefix}outbox_reservations AS r
+         WHERE r.route = s.route),
+        (SELECT min(r.reserved_at) FROM {schema}{prefix}outbox_reservations AS r
+         WHERE r.route = s.route)
       FROM (
         SELECT route, CAST(sum(events) AS {integer}) AS events, min(first_seq) AS low
         FROM {schema}{prefix}outbox_owed WHERE bits <> 0 GROUP BY route) AS t
       INNER JOIN {schema}{prefix}outbox_owed AS o ON o.route = t.route AND o.first_seq = t.low
+      LEFT JOIN {schema}{prefix}outbox_subscribers AS s ON s.route = t.route
       ORDER BY t.route)"),
     {"{is_first_owed}",
      "e.seq BETWEEN t.low AND t.low + 59 AND {owes_event} ORDER BY e.seq LIMIT 1",

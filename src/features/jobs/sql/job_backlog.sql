@@ -71,15 +71,23 @@ WHERE w.state = 'running'
 -- name: jobs_due_by_queue
 -- The jobs that a worker could fetch now. The workers of a broker's queue are not registered under
 -- its name, so its jobs are left out. Index: that of the fetch.
-SELECT d.queue, count(*), min(d.available_at)
-FROM {schema}{prefix}outbox_deliveries AS d
-WHERE d.status = 'pending'
-  AND d.transport = 'database'
-  AND d.available_at <= :now
-  AND d.queue NOT IN (
-    SELECT q.queue FROM {schema}{prefix}outbox_queues AS q WHERE q.paused_at IS NOT NULL)
-GROUP BY d.queue
-ORDER BY d.queue;
+SELECT w.queue, CAST(sum(w.jobs) AS {integer}), min(w.oldest)
+FROM (
+  SELECT d.queue, count(*) AS jobs, min(d.available_at) AS oldest
+  FROM {schema}{prefix}outbox_deliveries AS d
+  WHERE d.status = 'pending'
+    AND d.transport = 'database'
+    AND d.available_at <= :now
+  GROUP BY d.queue
+  UNION ALL
+  SELECT s.queue, o.events, {greatest}(o.newest_at, s.history_at)
+  FROM {schema}{prefix}outbox_subscribers AS s
+    INNER JOIN {schema}{prefix}outbox_owed AS o ON o.route = s.route
+  WHERE s.may_reserve = 1) AS w
+WHERE w.queue NOT IN (
+  SELECT q.queue FROM {schema}{prefix}outbox_queues AS q WHERE q.paused_at IS NOT NULL)
+GROUP BY w.queue
+ORDER BY w.queue;
 
 -- piece: waiting_after_failures
 SELECT d.job, d.attempts, d.failure_code

@@ -108,7 +108,7 @@ WHERE table_schema = database()
     '{prefix}outbox_workers', '{prefix}outbox_queues', '{prefix}outbox_job_failures',
     '{prefix}outbox_schedules', '{prefix}outbox_schedule_slots',
     '{prefix}inbox_receipts', '{prefix}inbox_messages', '{prefix}inbox_versions',
-    '{prefix}inbox_horizons',
+    '{prefix}inbox_horizons', '{prefix}outbox_subscribers', '{prefix}outbox_reservations',
     '{prefix}saga_instances', '{prefix}saga_keys', '{prefix}saga_locks', '{prefix}saga_barrier')
 ORDER BY table_name;
 

@@ -171,6 +171,7 @@ WHERE i.indrelid IN (
       'outbox_events', 'outbox_excerpts', 'outbox_housekeeping', 'outbox_job_errors',
       'outbox_job_failures', 'outbox_job_results', 'outbox_job_schedules', 'outbox_keys',
       'outbox_owed', 'outbox_partitions', 'outbox_queues', 'outbox_replays',
+      'outbox_reservations', 'outbox_subscribers',
       'outbox_route_absences', 'outbox_route_gaps', 'outbox_route_health', 'outbox_route_history',
       'outbox_route_holders', 'outbox_route_leases', 'outbox_routed_ranges', 'outbox_routes',
       'outbox_schedule_slots', 'outbox_schedules', 'outbox_service_failures', 'outbox_store_names',

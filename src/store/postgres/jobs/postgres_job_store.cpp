@@ -20,7 +20,7 @@
 #include "store/postgres/jobs/postgres_job_listener.hpp"
 #include "store/postgres/jobs/postgres_job_record.hpp"
 #include "store/postgres/jobs/postgres_job_rows.hpp"
-#include "store/sql/databases.hpp"
+#include "store/sql/database.hpp"
 #include "store/sql/jobs/job_expiry.hpp"
 #include "store/sql/jobs/job_recording.hpp"
 #include "store/sql/jobs/job_rerouting.hpp"
@@ -151,7 +151,9 @@ class PostgresJobStore final : public JobStore {
   JobStoreTraits traits() const override { return {"postgres", true, true}; }
 
   std::function<std::unique_ptr<Database>()> transactions() override {
-    return [options = connection_.options()] { return make_postgres_database(options); };
+    return [options = connection_.options()] {
+      return std::make_unique<Database>(std::make_shared<PostgresSession>(options, Use::relay));
+    };
   }
 
   Result<void> check_schema(Deadline deadline) override {

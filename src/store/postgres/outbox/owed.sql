@@ -38,6 +38,15 @@ ON CONFLICT (route, first_seq) DO UPDATE
 SET bits = o.bits | excluded.bits,
   newest_at = greatest(o.newest_at, excluded.newest_at);
 
+-- name: settle_wake_subscribers
+-- Tells the workers of the subscribers $1, as the trigger of a new job would. Primary key.
+-- Only here: only PostgreSQL has notifications.
+SELECT pg_notify(
+  'postrider_jobs_' || md5(replace('{schema}{prefix}outbox_deliveries', '"', '')), s.queue)
+FROM {schema}{prefix}outbox_subscribers AS s
+WHERE s.route = ANY ($1::text[])
+  AND s.may_reserve = 1;
+
 -- name: settle_clear_owed
 -- Keeps only the bits $3, and deletes a row that has none left. Primary key.
 -- Only here: one statement for what takes the other stores two.

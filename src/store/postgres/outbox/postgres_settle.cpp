@@ -16,6 +16,7 @@
 #include "store/postgres/outbox/postgres_read_mark.hpp"
 #include "store/sql/outbox/owed_events.hpp"
 #include "store/sql/outbox/route_leases.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::store::postgres {
 namespace {
@@ -179,8 +180,10 @@ class Settling {
   }
 
   void add_owed() {
+    std::vector<std::string> subscribers;
     for (const auto& [row, change] : owed_changes(request_, {})) {
       if (change.added != 0) {
+        if (row.first.starts_with(subscriber_prefix)) subscribers.push_back(row.first);
         add("settle_owe");
         auto& parameters = calls_.back().parameters;
         parameters.text(row.first).integer(row.second).integer(change.added).time(change.newest_at);
@@ -190,6 +193,9 @@ class Settling {
       add("settle_clear_owed");
       calls_.back().parameters.text(row.first).integer(row.second).integer(change.kept);
     }
+    if (subscribers.empty()) return;
+    add("settle_wake_subscribers");
+    calls_.back().parameters.texts(subscribers);
   }
 
   /// An owed event is only marked, where others are deleted.

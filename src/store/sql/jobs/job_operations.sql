@@ -237,14 +237,17 @@ WHERE queue = :queue
 
 -- name: workers_list
 -- For people: starts of workers, newest first. Reads the table; for the attempts of each
--- outbox_jobs_worker.
+-- outbox_jobs_worker, and the reservations.
 SELECT w.id, w.name, w.host, w.pid, w.version, w.queues, w.state, w.started_at, w.last_seen_at,
   (
     SELECT count(*)
     FROM {schema}{prefix}outbox_deliveries AS d
     WHERE d.worker = w.id
       AND d.worker IS NOT NULL
-      AND d.status = 'dispatched') AS running
+      AND d.status = 'dispatched') + (
+    SELECT CAST(coalesce(sum(r.jobs), 0) AS {integer})
+    FROM {schema}{prefix}outbox_reservations AS r
+    WHERE r.worker = w.id) AS running
 FROM {schema}{prefix}outbox_workers AS w
 WHERE :ended = 1
   OR w.state IN ('running', 'quiet', 'stopping')

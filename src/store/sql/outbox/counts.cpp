@@ -86,15 +86,34 @@ struct DeliveryTally {
     return rows.result();
   }
 
-  /// Adds the rows of `owed_totals`. An owed event counts as a delivery that is due.
+  /// Adds the rows of `owed_totals`. An owed event counts as a delivery that is due, and that of a
+  /// subscriber also as a job, which runs if it is reserved.
   Result<void> add_owed(Query& rows, Timestamp now) {
     while (rows.next()) {
       auto& route = routes[rows.text(0)];
       route.route = rows.text(0);
-      route.due += rows.integer(1);
-      route.oldest_due_age = std::max(route.oldest_due_age, age_in(rows, 2, now));
+      add_backlog(rows, now, route);
+      if (rows.is_null(3)) continue;
+      auto& job = jobs[{rows.text(3), rows.text(4)}];
+      job.queue = rows.text(3);
+      job.job = rows.text(4);
+      add_backlog(rows, now, job);
     }
     return rows.result();
+  }
+
+  template <class Counts>
+  static void add_backlog(const Query& row, Timestamp now, Counts& counts) {
+    const auto running = std::min(row.integer(7), row.integer(1));
+    counts.due += row.integer(1) - running;
+    counts.dispatched += running;
+    counts.oldest_dispatched_age = std::max(counts.oldest_dispatched_age, age_in(row, 8, now));
+    if (running == row.integer(1)) return;
+    auto age = age_in(row, 2, now);
+    for (const int column : {5, 6}) {
+      if (!row.is_null(3) && !row.is_null(column)) age = std::min(age, age_in(row, column, now));
+    }
+    counts.oldest_due_age = std::max(counts.oldest_due_age, age);
   }
 
   /// Returns the next column.
@@ -202,7 +221,9 @@ Result<JobStatus> read_job_status(Session& session, const CountRequest& request)
   const auto now = POSTRIDER_TRY(session.now(request.now));
   const auto old = POSTRIDER_TRY(bound.sample());
   auto queues = queued_query(session, "queues_list");
+  auto owed = queued_query(session, "owed_totals");
   auto tally = POSTRIDER_TRY(tally_deliveries(session, old, now));
+  POSTRIDER_TRY(tally.add_owed(owed, now));
   JobStatus status;
   status.estimated = old.has_value();
   for (auto& [name, counts] : tally.jobs)

@@ -2,31 +2,18 @@
 
 #include <algorithm>
 #include <bit>
-#include <chrono>
 #include <limits>
 #include <optional>
 #include <set>
 
 #include "base/try.hpp"
 #include "store/sql/rows.hpp"
+#include "values/owed_deliveries.hpp"
 
 namespace postrider::store {
 namespace {
 
 constexpr auto owed_row_span = OwedChange::numbers_per_row;
-
-std::int64_t owed_row_of(std::int64_t seq) {
-  return seq - seq % owed_row_span;
-}
-
-std::int64_t owed_bit_of(std::int64_t seq) {
-  return std::int64_t{1} << (seq % owed_row_span);
-}
-
-/// A writer may supply any `created_at`, but every database can store the years 1970 to 9999.
-Timestamp in_storable_years(Timestamp time) {
-  return std::clamp(time, Timestamp(), Timestamp(std::chrono::seconds(253'402'214'400)));
-}
 
 AnyQuery on_owed_row(Session& session, std::string_view statement,
                      const OwedChanges::key_type& row) {

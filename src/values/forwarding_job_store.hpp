@@ -5,7 +5,7 @@
 
 #include <postrider/job_store.hpp>
 
-namespace postrider::observe {
+namespace postrider {
 
 /// The base of a decorator, which overrides the calls that it changes.
 class ForwardingJobStore : public JobStore {
@@ -47,7 +47,7 @@ class ForwardingJobStore : public JobStore {
     return inner_->await_work(queues, deadline);
   }
   void wake() noexcept override { inner_->wake(); }
-  std::function<std::unique_ptr<Database>()> transactions() override {
+  std::function<std::unique_ptr<store::Database>()> transactions() override {
     return inner_->transactions();
   }
   Result<LostBatch> lost(const LostRequest& request, Deadline deadline) override {
@@ -61,4 +61,4 @@ class ForwardingJobStore : public JobStore {
   const std::unique_ptr<JobStore> inner_;
 };
 
-}  // namespace postrider::observe
+}  // namespace postrider
