@@ -15,9 +15,11 @@ postrider_optimized_test_library(simulation
     inbox_database.hpp inbox_database.cpp
     inbox_world.cpp
     job_checker.hpp job_checker.cpp
+    memory_backlogs.hpp memory_backlogs.cpp
     memory_registry.hpp memory_registry.cpp
     mutants.hpp mutants.cpp
     relay_world.hpp relay_world.cpp relay_world_relays.cpp
+    reservations_world.cpp
     saga_participants.hpp saga_participants.cpp
     saga_world.cpp
     scheduler.hpp scheduler.cpp

@@ -388,6 +388,8 @@ core::Input DeploymentProcesses::lease(Process& process, const core::action::Lea
   checker_.on_heard(*process.seen);
   core::input::Leased leased{*std::move(grant), run_.now()};
   if (process.is_worker) {
+    registry_.fetch_backlogs();
+    check_commit();
     const auto partitions = process.member->leaves_reading() ? 0U : deployed_partitions;
     leased.membership = Membership{0, 1, partitions};
   } else if (asked.attend) {

@@ -182,6 +182,17 @@ void MemoryRegistry::move_delivery(Seq seq, const core::TransferStep& step, cons
   job ? tables_.insert_job(row, *job) : tables_.insert_delivery(row);
 }
 
+void MemoryRegistry::fetch_backlogs() {
+  for (const auto& subscriber : core::subscribers_of(rows_)) {
+    const auto owed = tables_.routes().owed.find(subscriber.route);
+    if (!subscriber.may_reserve || owed == tables_.routes().owed.end()) continue;
+    for (const auto seq : std::exchange(owed->second, {})) {
+      run_.history.note("  {} fetches {}", subscriber.route, seq.value());
+      make_job(seq, rows_.routes.at(subscriber.route).route());
+    }
+  }
+}
+
 void MemoryRegistry::make_job(Seq seq, const Route& route) {
   Delivery row;
   row.id = DeliveryId(ids_.next());

@@ -30,6 +30,9 @@ class MemoryRegistry final : public engine::RouteRegistryStore, engine::Registry
   void fail_transfers_of(char lineage) { failing_lineage_ = lineage; }
   [[nodiscard]] char failing_lineage() const { return failing_lineage_; }
 
+  /// Stands for the workers' fetches, which end by giving each owed event of a subscriber a row.
+  void fetch_backlogs();
+
   /// Reads the registry without an interruption.
   [[nodiscard]] RouteRegistry snapshot() const;
   /// Returns what `Store::stored_routes` would.

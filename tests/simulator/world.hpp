@@ -67,6 +67,7 @@ void play_bystander_world(Run& run);
 void play_turns_world(Run& run);
 void play_stores_world(Run& run);
 void play_subscribers_world(Run& run);
+void play_reservations_world(Run& run);
 void play_deployment_world(Run& run);
 
 }  // namespace postrider::simulation
