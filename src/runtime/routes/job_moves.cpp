@@ -1,4 +1,6 @@
 // Gives the open jobs of a subscriber the name, queue and serial key of their new route.
+#include <algorithm>
+#include <chrono>
 #include <set>
 #include <string>
 #include <utility>
@@ -10,10 +12,19 @@
 namespace postrider::runtime {
 namespace {
 
+/// A long line of jobs moves in pages, oldest first. Its rest must not start before the jobs that
+/// have moved, so the first job of the rest is put off by this time until it moves too.
+constexpr std::chrono::days hold_of_line{200'000};
+constexpr int max_held_jobs_of_line = 8;
+
 class JobMover {
  public:
-  JobMover(Tables& tables, const core::TransferStep& step)
-      : tables_(tables), former_(step.from), route_(step.job_route.value()), jobs_(route_) {}
+  JobMover(Tables& tables, const core::TransferStep& step, Timestamp now)
+      : tables_(tables),
+        former_(step.from),
+        route_(step.job_route.value()),
+        jobs_(route_),
+        held_after_(now + hold_of_line / 2) {}
 
   [[nodiscard]] SqlParameters names_of(std::int64_t seq) const {
     return {{":seq", seq},
@@ -23,19 +34,36 @@ class JobMover {
             {":queue", route_.job->queue}};
   }
 
-  Result<void> move(const core::EventMove& job, const std::string& queue, const std::string& key) {
+  /// Call it before the job moves or is cancelled.
+  Result<void> leave_line(const core::WaitingEvent& job, const std::string& queue,
+                          const std::string& key, Timestamp due) {
+    if (!key.empty() && (key_of(job, key) != key || queue != route_.job->queue))
+      left_lines_.emplace(queue, key);
+    return due > held_after_ ? set_due_time(job.seq, due - hold_of_line) : Result<void>();
+  }
+
+  Result<void> hold_left_lines() {
+    const std::int64_t heads = std::clamp<int>(route_.job->serial_limit, 1, max_held_jobs_of_line);
+    std::vector<SqlParameters> each;
+    each.reserve(left_lines_.size());
+    for (const auto& [queue, key] : left_lines_)
+      each.push_back({{":queue", queue}, {":key", key}, {":route", former_}, {":limit", heads}});
+    if (each.empty()) return {};
+    const auto found = POSTRIDER_TRY(
+        tables_.run_each("places_line_heads", each, {SqlType::integer, SqlType::time}));
+    for (const auto& line : found) {
+      for (const auto& row : line.rows) {
+        const auto due = std::get<Timestamp>(row.at(1));
+        if (due <= held_after_)
+          POSTRIDER_TRY(set_due_time(std::get<std::int64_t>(row.at(0)), due + hold_of_line));
+      }
+    }
+    return {};
+  }
+
+  Result<void> move(const core::EventMove& job, const std::string& key) {
     const auto seq = job.waiting.seq;
     const auto new_key = key_of(job.waiting, key);
-    const bool changes_line = !key.empty() && (new_key != key || queue != route_.job->queue);
-    if (changes_line && moved_lines_.emplace(queue, key).second) {
-      const SqlParameters line{{":queue", route_.job->queue},
-                               {":key", new_key},
-                               {":former", former_},
-                               {":former_queue", queue},
-                               {":former_key", key}};
-      POSTRIDER_TRY(tables_.execute_queued("places_move_job_line", line));
-      POSTRIDER_TRY(tables_.execute_queued("places_move_halted_jobs", line));
-    }
     const SqlParameter own_key{":key", key.empty() ? SqlValue() : SqlValue(new_key)};
     if (job.fails) return fail(seq, own_key);
     auto row = names_of(seq);
@@ -50,6 +78,11 @@ class JobMover {
   }
 
  private:
+  Result<void> set_due_time(std::int64_t seq, Timestamp due) {
+    return tables_.execute_queued("places_set_due_time",
+                                  {{":seq", seq}, {":route", former_}, {":available_at", due}});
+  }
+
   // A subscriber and a job route spell their keys differently, so the job gets the key of those
   // that will follow it.
   [[nodiscard]] std::string key_of(const core::WaitingEvent& job, const std::string& key) const {
@@ -84,30 +117,34 @@ class JobMover {
   const std::string& former_;
   const Route& route_;
   const core::JobRoute jobs_;
-  std::set<std::pair<std::string, std::string>> moved_lines_;
+  const Timestamp held_after_;
+  std::set<std::pair<std::string, std::string>> left_lines_;
 };
 
 }  // namespace
 
 // If the rename was declared late, both names can have a job for one event. The new one counts.
 Result<void> move_subscriber_jobs(Tables& tables, const core::TransferStep& step) {
-  JobMover mover(tables, step);
+  const auto now = POSTRIDER_TRY(tables.now());
+  JobMover mover(tables, step, now);
   std::vector<SqlParameters> each;
   each.reserve(step.moves.size());
   for (const auto& move : step.moves)
     each.push_back(mover.names_of(move.waiting.seq));
-  const auto found = POSTRIDER_TRY(
-      tables.run_each("places_job", each, {SqlType::text, SqlType::text, SqlType::integer}));
+  const auto found = POSTRIDER_TRY(tables.run_each(
+      "places_job", each, {SqlType::text, SqlType::text, SqlType::time, SqlType::integer}));
   for (std::size_t i = 0; i < found.size(); ++i) {
     if (found[i].rows.empty()) continue;
     const auto& row = found[i].rows.front();
     const auto seq = step.moves[i].waiting.seq;
     const auto& queue = std::get<std::string>(row.at(0));
     const auto& key = std::get<std::string>(row.at(1));
-    const bool has_twin = std::get<std::int64_t>(row.at(2)) > 0;
-    POSTRIDER_TRY(has_twin ? mover.cancel(seq) : mover.move(step.moves[i], queue, key));
+    const bool has_twin = std::get<std::int64_t>(row.at(3)) > 0;
+    POSTRIDER_TRY(
+        mover.leave_line(step.moves[i].waiting, queue, key, std::get<Timestamp>(row.at(2))));
+    POSTRIDER_TRY(has_twin ? mover.cancel(seq) : mover.move(step.moves[i], key));
   }
-  return {};
+  return step.is_last ? Result<void>() : mover.hold_left_lines();
 }
 
 }  // namespace postrider::runtime

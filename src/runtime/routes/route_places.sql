@@ -132,7 +132,7 @@ WHERE route = :route
 
 -- name: places_job
 -- The last column counts the jobs that the event already has under the new name. The same index.
-SELECT d.queue, coalesce(d.serial_key, ''), (
+SELECT d.queue, coalesce(d.serial_key, ''), d.available_at, (
   SELECT count(*)
   FROM {schema}{prefix}outbox_deliveries AS o
   WHERE o.event_seq = d.event_seq
@@ -144,26 +144,25 @@ WHERE d.event_seq = :seq
   AND d.kind = 'job'
   AND d.current = {true};
 
--- name: places_move_job_line
--- All open jobs of a serial key move at once, or the later ones could start first. The index of
--- serial keys.
-UPDATE {schema}{prefix}outbox_deliveries AS d
-SET queue = :queue, serial_key = :key
-WHERE d.queue = :former_queue
+-- name: places_line_heads
+-- The first waiting jobs that a serial key has left under a route. The index of serial keys.
+SELECT d.event_seq, d.available_at
+FROM {schema}{prefix}outbox_deliveries AS d
+WHERE d.queue = :queue
   AND {has_open_serial_key}
-  AND d.{open_serial_key} = :former_key
-  AND d.route = :former;
+  AND d.{open_serial_key} = :key
+  AND d.route = :route
+  AND d.status = 'pending'
+ORDER BY d.event_seq
+LIMIT :limit;
 
--- name: places_move_halted_jobs
--- A dead letter that holds up the key must move with it. The index of halted jobs, if it exists.
+-- name: places_set_due_time
+-- The index on (event_seq, route, generation).
 UPDATE {schema}{prefix}outbox_deliveries
-SET queue = :queue, serial_key = :key
-WHERE queue = :former_queue
-  AND serial_key = :former_key
-  AND status = 'failed'
-  AND current = {true}
-  AND on_failed = 'halt'
-  AND route = :former;
+SET available_at = :available_at
+WHERE event_seq = :seq
+  AND route = :route
+  AND status = 'pending';
 
 -- name: places_move_job
 -- It takes the earlier generations along. The index on (event_seq, route, generation).
