@@ -18,6 +18,7 @@ const FLAGS = [
   ['include_discarded', 'Include discarded events'],
   ['include_empty', 'Include erased events'],
   ['include_purged', 'Include events whose jobs were deleted'],
+  ['out_of_order', 'Let jobs follow newer events of their aggregate'],
   ['skip_failed', 'Skip events that fail'],
 ];
 const LEFT_OUT = {
@@ -64,8 +65,10 @@ function openReplayDialog(route, preset) {
       return;
     }
     plan = result;
-    say('busy', planInWords(plan));
-    accept.disabled = plan.total === 0;
+    const isRefused = plan.breaks_order && !form.elements.out_of_order.checked;
+    say(isRefused ? 'bad' : 'busy', planInWords(plan),
+      isRefused && ' Allow that, or keep the order with the command postrider rebuild.');
+    accept.disabled = plan.total === 0 || isRefused;
   }
   function recount(delay) {
     const edit = ++edits;

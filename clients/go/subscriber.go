@@ -29,6 +29,8 @@ type Subscription struct {
 	Unordered bool
 	// RenamedFrom is the job's former name. Without it, a new name is a new subscriber.
 	RenamedFrom string
+	// With FromBeginning, a new subscriber gets the retained events before any new one.
+	FromBeginning bool
 	// Options replace those of a Definition. They have no Delay, At, Replace or IdempotencyKey.
 	Options JobOptions
 	// OnFailed is HaltAfterFailure by default, unless the subscriber is unordered.
@@ -37,12 +39,13 @@ type Subscription struct {
 
 // subscriber is an entry of the frame hello.
 type subscriber struct {
-	Job         string    `json:"job"`
-	On          []string  `json:"on"`
-	Queue       string    `json:"queue"`
-	Options     jobFields `json:"options"`
-	Ordered     bool      `json:"ordered"`
-	RenamedFrom string    `json:"renamed_from,omitempty"`
+	Job           string    `json:"job"`
+	On            []string  `json:"on"`
+	Queue         string    `json:"queue"`
+	Options       jobFields `json:"options"`
+	Ordered       bool      `json:"ordered"`
+	RenamedFrom   string    `json:"renamed_from,omitempty"`
+	FromBeginning bool      `json:"from_beginning,omitempty"`
 
 	template NewJob
 }
@@ -135,7 +138,7 @@ func (w *Worker) declare(job NewJob, given Subscription) NewJob {
 	options := prepared.fields()
 	options.Job, options.Queue, options.Headers = "", "", nil
 	w.addSubscriber(&subscriber{job.Name, given.On, orDefault(job.Queue, "default"), options,
-		!given.Unordered, given.RenamedFrom, job})
+		!given.Unordered, given.RenamedFrom, given.FromBeginning, job})
 	w.addQueue(job.Queue)
 	return job
 }

@@ -82,6 +82,8 @@ struct SubscriberOptions {
   std::vector<milliseconds> retry_delays = {};
   std::optional<RetryBackoff> backoff = {};
   std::optional<milliseconds> timeout = {};
+  /// When it is first registered, it gets the retained events, before any new one.
+  bool from_beginning = false;
 };
 
 /// What a middleware is called for.

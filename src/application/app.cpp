@@ -124,7 +124,8 @@ App& App::add_subscriber(const JobDefinition& type, const SubscriberOptions& opt
   const auto request = client::request_of(type.name(), defaults);
   state.declared
       .subscribe(request, {options.events, options.ordered, options.renamed_from,
-                           options.on_failed ? options.on_failed : type.defaults().on_failed})
+                           options.on_failed ? options.on_failed : type.defaults().on_failed,
+                           options.from_beginning})
       .value();
   state.must_subscribe = true;
   return *this;

@@ -15,6 +15,7 @@ namespace {
 constexpr int max_pages_per_transaction = 8;
 /// Rows of ended processes are deleted with the next change, or when there are this many.
 constexpr std::size_t max_ended_holders = 200;
+constexpr milliseconds pause_of_waiting_transfer{200};
 
 }  // namespace
 
@@ -256,6 +257,7 @@ Result<bool> RouteMember::move_page(RouteRegistry& registry, RegistryTransaction
   moving_ = transfer.from;
   auto page = POSTRIDER_TRY(transaction.read_page(transfer));
   const bool is_full = page.has_more;
+  if (page.must_wait) move_at_[transfer.from] = clock_.steady() + pause_of_waiting_transfer;
   const auto step = options_.advance(registry, transfer, std::move(page));
   POSTRIDER_TRY(transaction.apply(step, registry));
   const auto stored = std::ranges::find(registry.transfers, transfer.from, &Transfer::from);

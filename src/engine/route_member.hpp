@@ -99,8 +99,9 @@ class RouteMember {
   std::optional<core::RouteView> view_;
   std::optional<KnownLeases> known_;
   Instant look_at_;
-  std::map<std::string, Instant> move_at_;  ///< A place whose transfer has failed waits until then.
-  std::optional<std::string> moving_;       ///< the place of this transaction's latest page
+  /// A place whose transfer has failed, or cannot go on yet, waits until then.
+  std::map<std::string, Instant> move_at_;
+  std::optional<std::string> moving_;  ///< the place of this transaction's latest page
   bool can_move_ = false;
   Instant leased_until_;
   std::optional<Instant> free_since_;  ///< Some partition has had no owner since then.

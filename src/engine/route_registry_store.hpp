@@ -20,6 +20,7 @@ class RegistryTransaction {
   virtual ~RegistryTransaction() = default;
 
   /// For a backfill, it lists the routed events up to its last one, except directly enqueued jobs.
+  /// For a rebuild, it also deletes the jobs of the listed events.
   virtual Result<core::TransferPage> read_page(const Transfer& transfer) = 0;
   /// It also brings `registry.owed` up to date.
   virtual Result<void> apply(const core::TransferStep& step, RouteRegistry& registry) = 0;

@@ -19,6 +19,7 @@ postrider_embed_sql(tables
     receiver/receiver_reports.sql
     replay/replay.sql
     retention/archive.sql
+    routes/backfills.sql
     routes/backlogs.sql
     routes/registry.sql
     routes/route_places.sql

@@ -104,6 +104,8 @@ void visit_route_state(auto& record, const auto& visit) {
   visit("side_routes", record.side_routes);
   visit("turns", record.turns);
   visit("registered_types", record.registered_types);
+  visit("history_at", record.history_at);
+  visit("rebuilt_at", record.rebuilt_at);
 }
 
 /// The fields that all kinds of transfer are stored in.
@@ -115,7 +117,8 @@ struct StoredKind {
     offer,
     retire,
     make_jobs,
-    move_jobs
+    move_jobs,
+    backfill
   };
 
   Number number = Number::hand_over;
@@ -124,7 +127,14 @@ struct StoredKind {
   std::vector<KnownFilter> former_filters = {};
   std::int64_t wanted_up_to = 0;
   std::optional<Route> retired_route = {};
+  transfer::Backfill::Purpose purpose = {};
+  std::int64_t replay = 0;
 };
+
+/// Version 0.7.0 has stored its backfill beside the routes, and it stays there.
+bool is_stored_with_routes(const Transfer& each) {
+  return each.is<transfer::Backfill>() && each.from.empty();
+}
 
 StoredKind stored_kind_of(const Transfer& each) {
   using enum StoredKind::Number;
@@ -137,6 +147,12 @@ StoredKind stored_kind_of(const Transfer& each) {
     return {retire, retirement->kept_up_to, retirement->unrouted};
   if (const auto* const jobs = each.as<transfer::MakeJobs>())
     return {.number = make_jobs, .retired_route = jobs->retired_route};
+  if (const auto* const history = each.as<transfer::Backfill>()) {
+    return {.number = backfill,
+            .boundary_seq = history->last_seq,
+            .purpose = history->purpose,
+            .replay = history->replay};
+  }
   if (each.is<transfer::SetAside>()) return {set_aside};
   if (each.is<transfer::Collect>()) return {collect};
   return {each.is<transfer::MoveJobs>() ? move_jobs : hand_over};
@@ -144,7 +160,9 @@ StoredKind stored_kind_of(const Transfer& each) {
 
 transfer::Kind transfer_kind_of(const StoredKind& stored) {
   using enum StoredKind::Number;
-  const auto& [number, boundary, unrouted, filters, wanted_up_to, retired_route] = stored;
+  const auto& [number, boundary, unrouted, filters, wanted_up_to, retired_route, purpose, replay] =
+      stored;
+  if (number == backfill) return transfer::Backfill{boundary, purpose, replay};
   if (number == set_aside) return transfer::SetAside{};
   if (number == collect) return transfer::Collect{};
   if (number == offer) return transfer::Offer{boundary, filters, wanted_up_to};
@@ -166,6 +184,8 @@ void visit_transfer(auto& each, auto& kind, const auto& visit) {
   visit("after_seq", each.after_seq);
   visit("wanted_up_to", kind.wanted_up_to);
   visit("retired_route", kind.retired_route);
+  visit("purpose", kind.purpose);
+  visit("replay", kind.replay);
 }
 
 void visit_left_work(auto& registry, const auto& visit) {
@@ -180,6 +200,7 @@ void visit_definition(auto& holder, const auto& visit) {
   visit("loops", holder.loops);
   visit("is_from_flag", holder.is_from_flag);
   visit("never_lapses", holder.never_lapses);
+  visit("starts_from_beginning", holder.starts_from_beginning);
   visit("retires", holder.retires);
 }
 
@@ -248,8 +269,9 @@ StoredRoutes stored_routes_of(const RouteRegistry& registry) {
     }
   }
   for (const auto& each : registry.transfers) {
-    if (const auto* const backfill = each.as<transfer::Backfill>())
-      stored[program_relays].backfill = {each.to, each.after_seq, backfill->last_seq};
+    if (!is_stored_with_routes(each)) continue;
+    const auto last_seq = each.as<transfer::Backfill>()->last_seq;
+    stored[program_relays].backfill = {each.to, each.after_seq, last_seq};
   }
   return stored;
 }
@@ -264,7 +286,7 @@ std::string encode_route_states(const RouteRegistry& registry) {
     state["is_absent"] = record.is_absent();
   }
   for (const auto& each : registry.transfers) {
-    if (each.is<transfer::Backfill>()) continue;
+    if (is_stored_with_routes(each)) continue;
     const auto kind = stored_kind_of(each);
     visit_transfer(each, kind, field_writer(document["transfers"].emplace_back()));
   }

@@ -26,8 +26,9 @@ struct RouteHolder {
   Route route;
   std::string destination;  ///< A digest. See `core::may_be_one_destination`.
   bool loops = true;
-  bool is_from_flag = false;  ///< The route comes from `--to`.
-  bool never_lapses = false;  ///< The user has written `removed_routes = "off"`.
+  bool is_from_flag = false;           ///< The route comes from `--to`.
+  bool never_lapses = false;           ///< The user has written `removed_routes = "off"`.
+  bool starts_from_beginning = false;  ///< If the route is new, it gets the retained events.
   /// The routes that the process retires. Only its first holder has them.
   std::vector<std::string> retires;
   Timestamp started_at;
@@ -76,9 +77,6 @@ struct RouteRecord {
   /// Who has stored the route, for as long as no process has had it. The first one redefines it.
   std::string registered_by;
 
-  Timestamp rebuilt_at;
-  Timestamp history_at;
-
   Presence presence = Presence::unknown;
   bool owes_jobs = false;             ///< Readers owe it its events, and make none of its jobs.
   Timestamp unheld_since;             ///< It is zero while the route has a process.
@@ -92,6 +90,8 @@ struct RouteRecord {
   /// which the route may not have got.
   std::map<std::string, std::int64_t> missed_up_to;
   std::vector<DestinationTurn> turns;
+  Timestamp history_at;  ///< When its latest backfill began, or zero.
+  Timestamp rebuilt_at;  ///< The same for a rebuild.
 
   [[nodiscard]] const Route& route() const { return definitions.at(owner).route; }
   [[nodiscard]] const std::string& name() const { return route().name; }

@@ -66,9 +66,18 @@ struct MakeJobs {
 /// The open jobs of a subscriber move to its new queue.
 struct MoveJobs {};
 
-/// Version 0.7.0 has begun to give its first routes the retained events. It comes from no place.
+/// A job route is owed retained events that it has no job for. It names that route as its source.
+/// One without a source is what version 0.7.0 has begun for its first routes, of any kind.
 struct Backfill {
+  enum class Purpose : std::uint8_t {
+    start,    ///< It also waits until the readers have routed the route's events up to `last_seq`.
+    replay,   ///< The row `replay` of `outbox_replays` selects the events, and gets the progress.
+    rebuild,  ///< It first deletes the jobs that the events have.
+  };
+
   std::int64_t last_seq = 0;
+  Purpose purpose = Purpose::start;
+  std::int64_t replay = 0;
 };
 
 using Kind = std::variant<HandOver, LateHandOver, SetAside, Collect, Offer, Retire, MakeJobs,

@@ -7,6 +7,7 @@ in a transaction each. It has the plain job order.export and these subscribers:
 - `invoice` takes the typed event order.placed, and writes invoice.written with the order's name.
 - `audit` takes order.* and invoice.written in the queue `audits`. It writes `noted` with the event's type, aggregate id
   and header `by`, but its first attempt at an order.placed fails. With APP_NEXT it is renamed to `journal`.
+  It starts from the beginning.
 - `mail` takes order.placed without an order, and fails in its definition's only attempt. APP_NEXT retires it.
 - `Cart:sum` takes cart.changed, with the header `by` and the aggregate id as its unique key.
 - `ledger` exists with APP_LEDGER. It takes account.*, halts, and fails for account.opened if that variable is `down`.
@@ -94,6 +95,14 @@ class Subscribers(Tenants):
         self.assertEqual(self.sql(store, "SELECT attempts, serial_key FROM @outbox_deliveries WHERE job = 'mail'"),
                          [(1, None)])
         self.assertEqual(self.sql(store, "SELECT count(*) FROM @outbox_deliveries WHERE queue = 'audits'"), [(3,)])
+
+    def test_only_a_subscriber_that_starts_from_the_beginning_is_owed_routed_events(self) -> None:
+        self.one_store()
+        self.emit("order.placed")
+        self.sql("main", "UPDATE outbox_events SET routed_at = created_at")
+        self.call("subscribe")
+        self.assertEqual([text(route) for route, in self.sql("main", "SELECT route FROM outbox_owed")],
+                         ["subscriber.audit"])
 
     def test_a_worker_alone_runs_them_and_the_next_version_renames_and_retires(self) -> None:
         self.one_store()

@@ -21,10 +21,11 @@ PLACEHOLDER = re.compile(r"\{(.*?)\}")
 
 class Subscriber:
     def __init__(self, job: Job[Any] | str, on: Events | EventType[Any], ordered: bool, renamed_from: str | None,
-                 options: Mapping[str, Any]) -> None:
+                 from_beginning: bool, options: Mapping[str, Any]) -> None:
         check_keywords(options, JobDefaults)
         self.job = new_job(job, None, options_of(job, options), is_template=True)
         self.name, self.ordered, self.renamed_from = self.job.event.type, bool(ordered), renamed_from
+        self.from_beginning = from_beginning
         events = [on] if isinstance(on, str) or not isinstance(on, Collection) else list(on)
         self.on = [type_of(each) for each in events]
         if not (self.on and all(isinstance(each, str) and re.fullmatch(r"\*|[^*]+(\.\*)?", each) for each in self.on)):
@@ -40,7 +41,8 @@ class Subscriber:
 
     def declaration(self) -> dict[str, object]:
         return {"job": self.name, "on": self.on, "queue": self.job.queue, "options": _job_writes.options_of(self.job),
-                "ordered": self.ordered, **({"renamed_from": self.renamed_from} if self.renamed_from else {})}
+                "ordered": self.ordered, **({"renamed_from": self.renamed_from} if self.renamed_from else {}),
+                **({"from_beginning": True} if self.from_beginning else {})}
 
     def takes(self, event_type: str) -> bool:
         return any(event_type[:-1].startswith(each[:-1]) if each.endswith("*") else each == event_type

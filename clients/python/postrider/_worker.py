@@ -78,20 +78,20 @@ class Worker:
 
     @overload
     def job(self, name: Job[P] | Job[None] | str, *, on: EventType[P], ordered: bool = True,
-            renamed_from: str | None = None, **options: "Unpack[JobDefaults]",
+            renamed_from: str | None = None, from_beginning: bool = False, **options: "Unpack[JobDefaults]",
             ) -> Callable[[Callable[[Attempt[P]], R]], Callable[[Attempt[P]], R]]: ...
     @overload
     def job(self, name: Job[P], *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
             on: Events | None = None, ordered: bool = True, renamed_from: str | None = None,
-            **options: "Unpack[ScheduleOptions]",
+            from_beginning: bool = False, **options: "Unpack[ScheduleOptions]",
             ) -> Callable[[Callable[[Attempt[P]], R]], Callable[[Attempt[P]], R]]: ...
     @overload
     def job(self, name: str, *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
             on: Events | None = None, ordered: bool = True, renamed_from: str | None = None,
-            **options: "Unpack[ScheduleOptions]") -> Callable[[H], H]: ...
+            from_beginning: bool = False, **options: "Unpack[ScheduleOptions]") -> Callable[[H], H]: ...
     def job(self, name: Job[Any] | str, *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
             on: Events | EventType[Any] | None = None, ordered: bool = True, renamed_from: str | None = None,
-            **options: Any) -> Callable[[H], H]:
+            from_beginning: bool = False, **options: Any) -> Callable[[H], H]:
         """Registers the handler of a job. With a definition, the attempt's payload has the definition's type.
 
         With `cron`, it also calls `schedule` with the job's name, the time zone and the options.
@@ -100,15 +100,16 @@ class Worker:
         the payload. It gets the events of one aggregate in order, unless `ordered` is False. Later events wait behind a
         dead letter until it is retried or discarded, unless `on_failed` is "skip". Its name is its
         identity, so give the former one in `renamed_from` when you change it, and call `retire` when you remove it.
+        With `from_beginning`, a new subscriber gets the retained events before any new one.
         """
         text = name_of(name)
         if cron is None and (timezone or (options and on is None)):
             raise TypeError("Only a handler with `cron` takes options, and one with `on` takes all but the time zone."
                             " Give a job's options to enqueue or to a"
                             f" definition: postrider.Job({text!r}, timeout=30).")
-        if on is None and (renamed_from or not ordered):
-            raise TypeError("Only a handler with `on` takes ordered and renamed_from.")
-        subscriber = None if on is None else Subscriber(name, on, ordered, renamed_from, options)
+        if on is None and (renamed_from or from_beginning or not ordered):
+            raise TypeError("Only a handler with `on` takes ordered, renamed_from and from_beginning.")
+        subscriber = None if on is None else Subscriber(name, on, ordered, renamed_from, from_beginning, options)
         if cron is not None:
             self._declare(Schedule.of(text, name, None, cron, timezone or "UTC", options))
 

@@ -18,6 +18,8 @@ export interface SubscriberOptions<On = AnyEventType> extends JobDefaults {
   ordered?: boolean;
   /** The job's former name. Without it, a new name is a new subscriber. */
   renamedFrom?: string;
+  /** When the subscriber is first registered, it gets the retained events, before any new one. */
+  fromBeginning?: boolean;
 }
 
 /** @internal */
@@ -28,8 +30,8 @@ export class Subscriber {
   private readonly job: NewJob;
 
   constructor(job: AnyJob, given: SubscriberOptions) {
-    checkOptions(given, ["on", "ordered", "renamedFrom", ...JOB_DEFAULTS]);
-    const { ordered = true, renamedFrom } = given;
+    checkOptions(given, ["on", "ordered", "renamedFrom", "fromBeginning", ...JOB_DEFAULTS]);
+    const { ordered = true, renamedFrom, fromBeginning } = given;
     const events = [given.on].flat();
     const on = events.map((each) => (typeof each === "string" ? each : each?.type));
     if (on.length === 0 || !on.every((each) => /^(\*|[^*]+(\.\*)?)$/.test(each ?? ""))) {
@@ -44,7 +46,15 @@ export class Subscriber {
     }
     const { queue, event: { type: name } } = this.job;
     const options = { ...optionsOf(this.job), headers: undefined };
-    this.declaration = { job: name, on, queue, options, ordered: Boolean(ordered), renamed_from: renamedFrom };
+    this.declaration = {
+      job: name,
+      on,
+      queue,
+      options,
+      ordered: Boolean(ordered),
+      renamed_from: renamedFrom,
+      from_beginning: fromBeginning ? true : undefined,
+    };
     for (const each of events) {
       if (typeof each === "string") continue;
       // A job that is enqueued directly has its own name as its event's type.

@@ -21,7 +21,7 @@ struct WaitingEvent {
   std::int64_t seq = 0;
   std::shared_ptr<const Event> event;  ///< It has no payload, and is null if it has been deleted.
   std::string malformed = {};
-  std::set<std::string> owed_to = {};  ///< In a backfill, the routes that have a delivery for it.
+  std::set<std::string> owed_to = {};  ///< In a backfill, the routes that need not be owed it.
   bool is_job = false;                 ///< It is a delivery, and that is a job.
 };
 

@@ -9,6 +9,7 @@
 
 #include "core/routes/places.hpp"
 #include "core/routes/succession.hpp"
+#include "core/routes/transfers.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::core {
@@ -203,6 +204,8 @@ class Reconciler {
     // Only a route that has been forgotten has filters already. Its queue may have been another.
     if (is_subscriber(holder.route) && !record.filters.empty())
       registry_.transfers.push_back(job_move_of(name));
+    if (holder.starts_from_beginning && registry_.last_seq > 0)
+      begin_backfill(registry_, name, {registry_.last_seq});
     added_.insert(name);
   }
 

@@ -26,6 +26,8 @@ struct RoutePolicy {
   std::int64_t read_up_to = highest_seq;
   /// The configuration has lost these routes since it registered them. See `register_routes`.
   std::vector<std::string> withdrawn = {};
+  /// The process's subscribers that get the retained events if they are new.
+  std::vector<std::string> from_beginning = {};
 
   /// How often a process counts absences, and looks at a registry that is at rest.
   [[nodiscard]] milliseconds interval() const;

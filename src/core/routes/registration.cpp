@@ -107,6 +107,8 @@ RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Rou
       }
     } else {
       registry.holders.push_back(registering_holder(registry, route));
+      registry.holders.back().starts_from_beginning =
+          std::ranges::contains(policy.from_beginning, route.name);
       if (was_retired(registry, route)) restored.push_back(route);
     }
   }

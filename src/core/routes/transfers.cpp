@@ -11,9 +11,16 @@
 namespace postrider::core {
 namespace {
 
+/// Such a route is never owed events.
+bool feeds_handlers(const RouteRegistry& registry, const std::string& name) {
+  return registry.routes.contains(name) && find_in_force(registry, name) == nullptr;
+}
+
 std::optional<Route> job_route_of(const RouteRegistry& registry, const Transfer& transfer) {
   if (const auto* const jobs = transfer.as<transfer::MakeJobs>())
     return jobs->retired_route ? jobs->retired_route : registry.routes.at(transfer.from).route();
+  if (transfer.is<transfer::Backfill>() && feeds_handlers(registry, transfer.from))
+    return registry.routes.at(transfer.from).route();
   if (!transfer.reads_deliveries) return std::nullopt;
   const auto* const next = find_in_force(registry, transfer.to.front());
   if (next == nullptr || !next->route().job) return std::nullopt;
@@ -115,7 +122,9 @@ class EventRule {
 
   void operator()(const transfer::Backfill& /*kind*/) {
     for (const auto& name : transfer_.to) {
-      if (!waiting_.owed_to.contains(name) && is_asked_for_by(name)) move_.to.push_back(name);
+      if (waiting_.owed_to.contains(name) || !is_asked_for_by(name)) continue;
+      move_.leaves = feeds_handlers(registry_, transfer_.from);
+      if (!move_.leaves) move_.to.push_back(name);
     }
   }
 
@@ -200,6 +209,15 @@ std::optional<Transfer> next_transfer(const RouteRegistry& registry,
   return std::nullopt;
 }
 
+void begin_backfill(RouteRegistry& registry, const std::string& name,
+                    const transfer::Backfill& backfill, std::int64_t after_seq) {
+  auto& record = registry.routes.at(name);
+  record.history_at = registry.now;
+  if (backfill.purpose == transfer::Backfill::Purpose::rebuild) record.rebuilt_at = registry.now;
+  record.owes_jobs = !feeds_handlers(registry, name);
+  registry.transfers.push_back({backfill, name, {name}, after_seq});
+}
+
 TransferStep advance(RouteRegistry& registry, Transfer& transfer, TransferPage page) {
   TransferStep step{transfer.from, transfer.reads_deliveries};
   step.job_route = job_route_of(registry, transfer);
@@ -212,6 +230,8 @@ TransferStep advance(RouteRegistry& registry, Transfer& transfer, TransferPage p
     if (move.leaves || move.fails || !move.to.empty()) step.moves.push_back(std::move(move));
   }
   transfer.after_seq = std::max(transfer.after_seq, page.searched_up_to);
+  if (const auto* const backfill = transfer.as<transfer::Backfill>()) step.backfill = *backfill;
+  step.reached_seq = transfer.after_seq;
   const auto* const offer = transfer.as<transfer::Offer>();
   if (page.has_more && (offer == nullptr || transfer.after_seq < offer->last_seq)) return step;
   const bool moves_deliveries =

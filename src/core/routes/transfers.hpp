@@ -20,6 +20,8 @@ struct TransferPage {
   std::vector<WaitingEvent> events;  ///< in ascending order
   bool has_more = false;
   std::int64_t searched_up_to = 0;  ///< It is set if the search went beyond the last event.
+  /// The next event cannot move before a reader or a worker has finished with it.
+  bool must_wait = false;
 };
 
 struct EventMove {
@@ -39,12 +41,19 @@ struct TransferStep {
   /// After the moves, the place's owed events above this number are discarded.
   std::optional<std::int64_t> discards_after = {};
   bool is_last = false;
+  /// It is set for a backfill, whose page has ended at `reached_seq`.
+  std::optional<transfer::Backfill> backfill = {};
+  std::int64_t reached_seq = 0;
 };
 
 /// Returns the first stored transfer, or else one for a job route that has returned. It passes over
 /// those from the `blocked` places, and those that share a place with one that it has passed over.
 [[nodiscard]] std::optional<Transfer> next_transfer(const RouteRegistry& registry,
                                                     std::set<std::string> blocked = {});
+
+/// Queues a backfill of the events after `after_seq`. Requires: the job route `name` is stored.
+void begin_backfill(RouteRegistry& registry, const std::string& name,
+                    const transfer::Backfill& backfill, std::int64_t after_seq = 0);
 
 /// Decides one page, and moves the position of `transfer` past it.
 [[nodiscard]] TransferStep advance(RouteRegistry& registry, Transfer& transfer, TransferPage page);

@@ -24,6 +24,7 @@ struct ReplayOptions {
   bool include_discarded = false;
   bool include_empty = false;
   bool include_purged = false;
+  bool out_of_order = false;
   bool skip_failed = false;
   std::int64_t rate = 1000;
   std::int64_t limit = 100;
@@ -36,6 +37,18 @@ struct ReplayOptions {
   std::string operator_name;
 };
 
+struct RebuildOptions {
+  std::string name;
+  std::string since;
+  bool live = false;
+  bool dry_run = false;
+  bool yes = false;
+  bool json = false;
+  std::string reason;
+  std::string operator_name;
+};
+
+CommandResult run_rebuild(const Call<RebuildOptions>& options, Console& console);
 CommandResult run_replay(const Call<ReplayOptions>& options, Console& console);
 CommandResult run_replay_list(const Call<ReplayOptions>& options, Console& console);
 CommandResult run_replay_show(const Call<ReplayOptions>& options, Console& console);

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <functional>
 #include <limits>
 #include <thread>
 
@@ -14,8 +15,10 @@
 #include "features/replay/replay_view.hpp"
 #include "runtime/replay/replay_service.hpp"
 #include "runtime/replay/replay_table.hpp"
+#include "runtime/routes/backfills.hpp"
 #include "runtime/routes/destinations.hpp"
 #include "runtime/routes/route_history.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -78,24 +81,25 @@ class ReplayCommand {
   }
 
   CommandResult start() {
-    const auto request = POSTRIDER_TRY(plan());
-    console_.end_progress();
+    replayed_ = POSTRIDER_TRY(find_replay_route(session_, *tables_, options_));
+    const auto selection = POSTRIDER_TRY(replay_selection_of(options_, *tables_));
+    const auto request = POSTRIDER_TRY(plan(selection));
     const auto selected = replay_selection_text(request);
     const auto& jobs = findings_.jobs;
     const bool may_repeat = jobs && jobs->purged_jobs > 0;
-    const bool is_in_doubt = may_repeat && !options_.include_purged;
+    const auto obstacle =
+        may_repeat && !options_.include_purged ? purged_jobs_text(*jobs) : order_obstacle();
     auto found = replay_findings_text(findings_);
-    if (may_repeat && !is_in_doubt) found += repeated_jobs_text(*jobs);
+    if (may_repeat && options_.include_purged) found += repeated_jobs_text(*jobs);
     if (options_.dry_run || request.total == 0) {
       const auto text = fmt::format(
           "{} {} to {}.\n{}{}",
           options_.dry_run ? "A replay would send" : "No replay was started: there are", selected,
-          target_, found,
-          is_in_doubt ? "It would not start, because " + purged_jobs_text(*jobs) + "\n" : "");
+          target_, found, obstacle.empty() ? "" : "It would not start, because " + obstacle + "\n");
       console_.print(options_.json ? replay_start_json(request, findings_) : text);
       return ExitCode::ok;
     }
-    if (is_in_doubt) return bad_input(purged_jobs_text(*jobs));
+    if (!obstacle.empty()) return bad_input(obstacle);
     console_.note(found);
     if (!options_.yes) {
       const auto question = fmt::format("Send {} to {}?", selected, target_);
@@ -103,7 +107,10 @@ class ReplayCommand {
           POSTRIDER_TRY(ask_to_go_on(question, console_, "No replay was started.\n"));
       if (!agreed) return ExitCode::ok;
     }
-    return report(replay::create_replay(*database_, request, selected, session_.deadline()));
+    if (!jobs)
+      return report(replay::create_replay(*database_, request, selected, session_.deadline()));
+    return report(start_backfill(
+        [&](Tables& tables) { return replay::insert_replay(tables, request, selected); }));
   }
 
   CommandResult list() {
@@ -126,21 +133,52 @@ class ReplayCommand {
   }
 
   CommandResult resume() {
-    return report(replay::resume_replay(*database_, options_.id, options_.skip_failed, who(),
-                                        session_.deadline()));
+    const auto resumed = [&](Tables& tables) {
+      return replay::resume_replay(tables, options_.id, options_.skip_failed, who());
+    };
+    const auto row = POSTRIDER_TRY(replay::read_replay(*tables_, options_.id));
+    const auto found = find_route(session_, row.route);
+    if (!found && row.route.starts_with(subscriber_prefix)) return found.error();
+    if (!found || !found->route.job) return report(transact(session_, resumed));
+    replayed_ = POSTRIDER_TRY(replay::read_replayed_route(*tables_, found->route));
+    POSTRIDER_TRY(plan(row.selection));
+    if (const auto obstacle = order_obstacle(); !obstacle.empty()) return bad_input(obstacle);
+    return report(start_backfill(resumed));
   }
 
  private:
+  [[nodiscard]] std::string order_obstacle() const {
+    const bool refuses = findings_.jobs && findings_.jobs->breaks_order() && !options_.out_of_order;
+    return refuses ? broken_order_text(replayed_.route) : "";
+  }
+
+  /// `store` writes the replay's row. Live events may have got jobs since the plan was made.
+  Result<replay::Replay> start_backfill(
+      const std::function<Result<replay::Replay>(Tables&)>& store) {
+    using Request = std::optional<runtime::BackfillRequest>;
+    const auto& route = replayed_.route;
+    std::int64_t id = 0;
+    const auto decide = [&](Tables& tables, const RouteRegistry& /*registry*/) -> Result<Request> {
+      if (!options_.out_of_order && POSTRIDER_TRY(survey_->has_been_overtaken(tables)))
+        return bad_input(broken_order_text(route));
+      const auto row = POSTRIDER_TRY(store(tables));
+      id = row.id;
+      return Request(runtime::backfill_of(row));
+    };
+    POSTRIDER_TRY(runtime::begin_backfill(session_, route.name, decide));
+    // This finishes a small one. Relays and workers do the rest, and report what fails.
+    static_cast<void>(runtime::advance_backfills(session_, route.name));
+    return replay::read_replay(*tables_, id);
+  }
+
   [[nodiscard]] Operator who() const {
     return {operator_name(options_.operator_name), options_.reason};
   }
 
   /// Counts the selected events, and finds the range of seqs that the relay has to read.
-  Result<replay::Replay> plan() {
-    const auto replayed = POSTRIDER_TRY(find_replay_route(session_, *tables_, options_));
-    const auto& route = replayed.route;
+  Result<replay::Replay> plan(const replay::Selection& selection) {
+    const auto& route = replayed_.route;
     target_ = route_in_words(route);
-    const auto selection = POSTRIDER_TRY(replay_selection_of(options_, *tables_));
 
     replay::Replay request;
     request.route = route.name;
@@ -149,10 +187,10 @@ class ReplayCommand {
     request.rate = options_.rate;
     request.created_by = who().name;
     request.reason = options_.reason;
-    replay::EventReader reader(*tables_, replayed, selection,
+    replay::EventReader reader(*tables_, replayed_, selection,
                                runtime::archive_source_of(session_.settings()),
                                replay::EventReader::Purpose::count);
-    replay::JobSurvey survey(*tables_, replayed);
+    auto& survey = survey_.emplace(*tables_, replayed_);
     if (route.job) {
       POSTRIDER_TRY(survey.begin(selection.since));
       reader.report_to(survey);
@@ -169,6 +207,7 @@ class ReplayCommand {
       }
       console_.progress(fmt::format("Counting: {} so far", counted(request.total, "event")));
     }
+    console_.end_progress();
     findings_.left_out = reader.left_out();
     if (route.job) findings_.jobs = survey.outlook();
     return request;
@@ -183,6 +222,7 @@ class ReplayCommand {
       console_.progress(fmt::format("{} of {} sent{}", row->progress.sent, row->total,
                                     row->progress.detail.empty() ? "" : " (retrying)"));
       std::this_thread::sleep_for(refresh_interval);
+      if (findings_.jobs) static_cast<void>(runtime::advance_backfills(session_, row->route));
       row = replay::read_replay(*tables_, row->id);
     }
     console_.end_progress();
@@ -203,6 +243,8 @@ class ReplayCommand {
   Session session_;
   std::optional<Tables> tables_;
   std::unique_ptr<Database> database_;
+  replay::ReplayedRoute replayed_;
+  std::optional<replay::JobSurvey> survey_;
   std::string target_;
   ReplayFindings findings_;
 };

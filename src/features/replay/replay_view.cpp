@@ -4,6 +4,7 @@
 
 #include "features/common/fields.hpp"
 #include "features/common/paging.hpp"
+#include "features/common/route_lookup.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::cli {
@@ -11,7 +12,8 @@ namespace {
 
 /// A replay that no relay is sending is shown as waiting.
 std::string shown_replay_state(const replay::Replay& row) {
-  const bool waiting = row.state == replay::state::running && !(row.may_send() && row.is_leased());
+  const bool may_go_on = row.may_send() || row.route.starts_with(subscriber_prefix);
+  const bool waiting = row.state == replay::state::running && !(may_go_on && row.is_leased());
   return waiting ? "waiting" : row.state;
 }
 
@@ -31,14 +33,14 @@ std::string replay_explanation(const replay::Replay& row) {
                        progress.detail, progress.detail.empty() ? "" : " ",
                        counted(missing, "event"));
   }
+  if (row.route.starts_with(subscriber_prefix))
+    return row.is_leased() ? "" : "It goes on when a relay or a worker with subscribers runs.";
   if (row.route_paused)
     return fmt::format("The route is paused. Run `postrider route resume {}`.", row.route);
   if (row.first_in_line != row.id)
     return fmt::format("It starts when replay {} of this route has ended.", row.first_in_line);
   if (row.is_leased() || progress.detail.starts_with(replay::obstacle_opening))
     return progress.detail;
-  if (row.route.starts_with(subscriber_prefix))
-    return "It starts when a worker with this subscriber picks it up.";
   return "It starts when a relay with this route picks it up. Relays do that with --loop.";
 }
 
@@ -118,6 +120,14 @@ std::string purged_jobs_text(const replay::JobOutlook& jobs) {
       text_if(jobs.last_purged_at));
 }
 
+std::string broken_order_text(const Route& route) {
+  return fmt::format(
+      "the {} is ordered, and missed events could follow newer ones that already have a job. Run "
+      "`postrider rebuild {}` to handle all of them again in order, or add --out-of-order if its "
+      "handler can take an older event after a newer one.",
+      route_in_words(route), shown_name(route));
+}
+
 std::string repeated_jobs_text(const replay::JobOutlook& jobs) {
   return fmt::format(
       "Repeated: {} may have had a job already. Those that had finished run again, also with "
@@ -133,7 +143,7 @@ std::string replay_findings_text(const ReplayFindings& findings) {
   const auto add = [&text](std::int64_t count, std::string_view why) {
     if (count > 0) text += fmt::format("Left out: {} {}.\n", counted(count, "event"), why);
   };
-  add(left_out.has_job, "with a job (`job retry` and `job rerun` repeat those)");
+  add(left_out.has_job, "with a job (`postrider rebuild` repeats those)");
   add(left_out.undelivered, jobs ? "whose job is still to be made without a replay"
                                  : "not yet delivered to this route (the relay sends those; dead "
                                    "letters need `dead retry`)");
@@ -162,10 +172,13 @@ std::string replay_progress_text(const replay::Replay& row) {
 }
 
 std::string replay_text(const replay::Replay& row) {
-  return fmt::format("{}\nIt covers {}, at up to {} per second.\n{} started it at {}{}{}\n",
-                     replay_progress_text(row), replay_selection_text(row), row.rate,
-                     harmless(row.created_by), text_if(row.created_at),
-                     row.reason.empty() ? "." : ": ", harmless(row.reason));
+  const auto rate = row.route.starts_with(subscriber_prefix)
+                        ? std::string()
+                        : fmt::format(", at up to {} per second", row.rate);
+  return fmt::format("{}\nIt covers {}{}.\n{} started it at {}{}{}\n", replay_progress_text(row),
+                     replay_selection_text(row), rate, harmless(row.created_by),
+                     text_if(row.created_at), row.reason.empty() ? "." : ": ",
+                     harmless(row.reason));
 }
 
 std::string replays_text(const std::vector<replay::Replay>& rows, const Console& console) {
@@ -199,6 +212,7 @@ std::string replay_start_json(const replay::Replay& row, const ReplayFindings& f
   json["left_out"]["has_job"] = left_out.has_job;
   json["follow_newer"] = jobs->follow_newer;
   json["follow_newer_estimated"] = jobs->is_estimated;
+  json["breaks_order"] = jobs->breaks_order();
   json["purged_jobs"] = jobs->purged_jobs;
   json["retained_since"] = json_if(jobs->retained_since);
   return printed(json);

@@ -24,6 +24,8 @@ struct ReplayFindings {
 [[nodiscard]] std::string replay_findings_text(const ReplayFindings& findings);
 /// Says why the replay cannot know whether some events were missed.
 [[nodiscard]] std::string purged_jobs_text(const replay::JobOutlook& jobs);
+/// Says why the replay needs --out-of-order.
+[[nodiscard]] std::string broken_order_text(const Route& route);
 /// Returns a line about what --include-purged does with those jobs.
 [[nodiscard]] std::string repeated_jobs_text(const replay::JobOutlook& jobs);
 /// One line with the state, the progress and the current problem.

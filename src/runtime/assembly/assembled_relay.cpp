@@ -136,10 +136,10 @@ AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
     recorder->note_grant(owner, grant);
     if (waker) waker->follow(!grant.leases.empty());
   };
-  auto shared =
-      sharing_routes(std::move(store.store), session,
-                     {destinations.owner, context.loops, destinations.is_reloaded, context.log,
-                      on_grant, destinations.reads, destinations.on_look, context.on_ready});
+  auto shared = sharing_routes(
+      std::move(store.store), session,
+      {destinations.owner, context.loops, destinations.is_reloaded, context.log, on_grant,
+       destinations.reads, destinations.on_look, context.on_ready, destinations.from_beginning});
   store_ = shared.get();
   std::unique_ptr<Purger> purger;
   if (context.loops && !is_of_worker) {

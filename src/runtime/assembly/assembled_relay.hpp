@@ -32,6 +32,7 @@ struct Destinations {
   /// A relay that does not always read is a worker's, and leaves the housekeeping to that worker.
   engine::Reads reads = engine::Reads::always;
   std::function<void(const RouteRegistry&)> on_look = {};
+  std::vector<std::string> from_beginning = {};  ///< See `RouteSharing`.
 };
 
 /// The publishers that an application has made itself, by the names of their routes.

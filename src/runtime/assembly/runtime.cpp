@@ -113,6 +113,7 @@ void Runtime::add_relay(RelayStore store, Destinations destinations, observe::Sa
   store.store = observe::metered(std::move(store.store), metrics, health, std::move(check));
   add_service(adopted_rows_service(session_, log));
   add_service(replay_service(session_, log));
+  add_service(former_job_replays_service(session_));
   add_service(removed_routes_service(session_, log, options.store_timeout));
   const auto on_ready = [this] { monitoring_.health.set_storing_routes(false); };
   relay_.emplace(RelayContext{session_, log, telemetry_, observer_, true, &dead_after_, on_ready},
@@ -176,6 +177,7 @@ Result<void> Runtime::add_handlers(const Declarations& declared, bool may_read) 
   const auto& own = subscriber_session_.emplace(session_of_subscribers(session_, declared));
   auto routes = open_destinations(own, false);
   routes.owner = subscribers_owner;
+  routes.from_beginning = declared.from_beginning;
   routes.reads = reads_for_subscribers_ ? engine::Reads::without_relay : engine::Reads::never;
   routes.on_look =
       std::bind_front(&SubscriberJobs::follow, &subscriber_jobs_, declared.subscribers);
@@ -184,7 +186,7 @@ Result<void> Runtime::add_handlers(const Declarations& declared, bool may_read) 
     first_look_ = await_call(routes.on_look);
   auto store =
       reads_for_subscribers_ ? open_relay_store(own) : RelayStore{own.backend().store(), nullptr};
-  add_service(replay_service(own, monitoring_.log));
+  add_service(former_job_replays_service(own));
   subscribers_.emplace(RelayContext{own, monitoring_.log, telemetry_, observer_}, std::move(store),
                        std::move(routes), services_);
   return {};

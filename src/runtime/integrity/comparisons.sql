@@ -113,7 +113,7 @@ WHERE e.seq > :after
 
 -- name: integrity_taken_events
 -- The events that a relay has routed, with the routes that have a row for them or are owed them. That
--- leaves out the copies that `job rerun` makes for one route. Those of version 0.6.0 are known by
+-- leaves out the copies that `job rerun` has made for one route. Those of version 0.6.0 are known by
 -- their job, which has the event's id. Long headers are not read. The same indexes, and the index on
 -- first_seq.
 SELECT e.seq, CAST(e.id AS CHAR(36)), e.aggregate_type, e.aggregate_id, e.type,

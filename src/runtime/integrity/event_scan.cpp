@@ -149,7 +149,8 @@ Losses EventScan::losses() const {
     if (!was_enqueued) {
       loss.fix = fmt::format(
           "Run {} to make them again. Jobs that had finished then run again, also with `inbox`. To "
-          "repeat fewer, choose a later --since, or add --until, --type or --aggregate.",
+          "repeat fewer, choose a later --since, or add --until, --type or --aggregate. They can "
+          "follow newer events, so use `postrider rebuild` for a read model.",
           replay_command(name, tally.oldest, true));
       loss.route = name;
       loss.route_since = job_routes_->at(name).since;

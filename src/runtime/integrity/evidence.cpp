@@ -74,7 +74,7 @@ std::string replay_command(const std::string& route, Timestamp since, bool makes
   constexpr std::size_t whole_seconds = 19;
   return fmt::format("`postrider replay --route {} --since {}Z {}--yes`", route,
                      timestamp_text(since).substr(0, whole_seconds),
-                     makes_jobs ? "--include-purged " : "");
+                     makes_jobs ? "--include-purged --out-of-order " : "");
 }
 
 }  // namespace postrider::integrity

@@ -1,11 +1,10 @@
-# Runs replays beside the relay, or beside a worker's subscribers.
+# Runs replays beside the relay, and plans those of job routes.
 postrider_subject(replay
   USES routes session
   SOURCES
     archive_file.hpp archive_file.cpp
     event_reader.hpp event_reader.cpp
     event_record.hpp event_record.cpp
-    job_run.cpp
     job_survey.hpp job_survey.cpp
     replay.hpp
     replay_cursor.hpp replay_cursor.cpp

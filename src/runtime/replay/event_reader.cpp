@@ -54,7 +54,7 @@ Result<Batch> EventReader::next(std::int64_t after, std::int64_t last, std::size
     last = std::min(last, archive_->batch_end(after, max_events, max_batch_bytes));
   }
   const auto extent = POSTRIDER_TRY(table_batch_end(after, last, max_events));
-  const std::string payloads = purpose_ == Purpose::send && !route_.job ? "yes" : "no";
+  const std::string payloads = purpose_ == Purpose::send ? "yes" : "no";
   auto parameters =
       range(after, extent.last_row, {{":route", route_.name}, {":payloads", payloads}});
   auto found =
@@ -145,7 +145,7 @@ Result<void> EventReader::add_row(ReplayedRow& row, Batch& batch) {
   auto read = store::read_event(std::move(row.event));
   // A copy of an undelivered event could arrive before its predecessor has ever arrived.
   const bool is_undelivered = !row.routed_at || row.is_owed || (!row.status.empty() && !discarded);
-  if (survey_ != nullptr && (row.has_job || is_undelivered) && matches(route_, *read.event))
+  if (survey_ != nullptr && row.has_job && matches(route_, *read.event))
     survey_->add_taken(*read.event);
   if (!selects(selection_, *read.event) || !matches(route_, *read.event)) return {};
   if (row.has_job) {

@@ -2,24 +2,24 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/route_history.hpp"
 
 namespace postrider::replay {
 namespace {
 
-constexpr std::size_t max_surveyed_aggregates = 100'000;  // They take about 4 MiB.
-
-std::uint64_t aggregate_hash(const Aggregate& aggregate) {
-  return std::hash<std::string>()(aggregate_key(aggregate));
-}
+constexpr std::size_t max_surveyed_aggregates = 100'000;  // They take about 5 MiB.
 
 }  // namespace
 
 Result<void> JobSurvey::begin(Timestamp since) {
+  const auto registry = POSTRIDER_TRY(runtime::read_registry(tables_));
+  settled_seq_ = POSTRIDER_TRY(jobs_.emplace(registry, replayed_.route.name).settled_seq(tables_));
   gaps_ = POSTRIDER_TRY(tables_.select<std::int64_t, std::int64_t>(
       "replay_route_gaps", {{":route", replayed_.route.name}}));
   const auto oldest =
@@ -58,9 +58,10 @@ Result<void> JobSurvey::add_missed(const Event& event, Timestamp routed_at,
     ++outlook_.purged_jobs;
     outlook_.last_purged_at = std::max(outlook_.last_purged_at, event.created_at);
   }
-  if (!event.aggregate) return {};
-  const auto hash = aggregate_hash(*event.aggregate);
-  if (hash % sample_step_ == 0) ++unpassed_[hash];
+  const auto hash = key_hash(event, outlook_.is_ordered);
+  if (!hash) return {};
+  if (*hash % sample_step_ == 0)
+    ++unpassed_.try_emplace(*hash, event.seq.value()).first->second.events;
   if (unpassed_.size() > max_surveyed_aggregates) {
     sample_step_ *= 2;
     std::erase_if(unpassed_, [this](const auto& each) { return each.first % sample_step_ != 0; });
@@ -69,10 +70,31 @@ Result<void> JobSurvey::add_missed(const Event& event, Timestamp routed_at,
 }
 
 void JobSurvey::add_taken(const Event& event) {
-  if (!event.aggregate) return;
+  if (unpassed_.empty() && sample_step_ == 1) return;
+  const auto hash = key_hash(event, outlook_.is_ordered);
+  if (!hash) return;
   outlook_.is_estimated |= sample_step_ > 1;
-  if (const auto passed = unpassed_.extract(aggregate_hash(*event.aggregate)))
-    outlook_.follow_newer += passed.mapped() * static_cast<std::int64_t>(sample_step_);
+  if (const auto passed = unpassed_.extract(*hash))
+    outlook_.follow_newer += passed.mapped().events * static_cast<std::int64_t>(sample_step_);
+}
+
+std::optional<std::uint64_t> JobSurvey::key_hash(const Event& event, bool& is_serial) const {
+  auto key = jobs_->order_key(event);
+  is_serial |= !key.empty();
+  const bool has_serial_keys = !replayed_.route.job.value().serial_key.empty();
+  if (!has_serial_keys && event.aggregate) key = aggregate_key(*event.aggregate);
+  return key.empty() ? std::nullopt : std::optional(std::hash<std::string>()(key));
+}
+
+Result<bool> JobSurvey::has_been_overtaken(Tables& tables) const {
+  if (!outlook_.is_ordered || unpassed_.empty()) return false;
+  const auto first_missed =
+      std::ranges::min(unpassed_ | std::views::values, {}, &Unpassed::first_seq).first_seq;
+  return jobs_->has_ordered_job(
+      tables, std::max(settled_seq_, first_missed), [&](std::int64_t seq, const std::string& key) {
+        const auto missed = unpassed_.find(std::hash<std::string>()(key));
+        return sample_step_ > 1 || (missed != unpassed_.end() && missed->second.first_seq < seq);
+      });
 }
 
 // An event whose unique key was taken has never had a job.

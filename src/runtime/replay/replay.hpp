@@ -1,8 +1,8 @@
 #pragma once
 /// \file
-/// A replay sends retained events to one route again, or makes the jobs that a job route has
+/// A replay sends retained events to one route again, or gives a job route those that it has
 /// missed. It is a row of `outbox_replays`: a command inserts it, and one process at a time works
-/// through its events in the order of `seq`.
+/// through its events in the order of `seq`. For a job route, a backfill does that.
 
 #include <cstdint>
 #include <string>

@@ -161,41 +161,6 @@ WHERE d.event_seq > :after
   AND {current}
   AND (d.route = :route OR (d.job = :job AND d.queue = :queue));
 
--- name: replay_jobs_waiting
--- The number and the first seq of the route's jobs that only wait for a worker. Those behind a
--- retry or a halted dead letter must not hold up the replay. The same index; per job those of
--- serial keys and of halted jobs.
-SELECT count(*), min(j.event_seq)
-FROM {schema}{prefix}outbox_deliveries AS j {by_index outbox_deliveries_generation_key}
-WHERE j.event_seq > :after
-  AND j.event_seq <= :last
-  AND j.route = :route
-  AND j.status = 'pending'
-  AND j.available_at <= {now}
-  AND (
-    j.serial_key IS NULL
-    OR (
-      (
-        SELECT CASE WHEN d.available_at > {now} THEN 1 ELSE 0 END
-        FROM {schema}{prefix}outbox_deliveries AS d
-        WHERE {has_open_serial_key}
-          AND d.queue = j.queue
-          AND d.{open_serial_key} = j.serial_key
-        ORDER BY d.event_seq
-        LIMIT 1) = 0
-      AND (
-        j.on_failed <> 'halt'
-        OR (
-          SELECT 1
-          FROM {schema}{prefix}outbox_deliveries AS d
-          WHERE d.status = 'failed'
-            AND d.on_failed = 'halt'
-            AND {current}
-            AND d.serial_key = j.serial_key
-            AND d.queue = j.queue
-            AND d.event_seq < j.event_seq
-          LIMIT 1) IS NULL)));
-
 -- name: replay_events_oldest
 -- Primary key.
 SELECT e.seq, e.created_at

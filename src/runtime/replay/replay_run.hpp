@@ -35,7 +35,7 @@ struct RunOptions {
 struct RunConnections {
   std::unique_ptr<Database> tables;
   std::unique_ptr<Database> database;
-  std::unique_ptr<Publisher> publisher;  ///< A job route has none.
+  std::unique_ptr<Publisher> publisher;
 };
 
 /// Returns the name of the service that sends this replay.
@@ -48,9 +48,5 @@ struct RunConnections {
 [[nodiscard]] std::shared_ptr<service::Service> make_run(Replay replay, ReplayedRoute replayed,
                                                          RunConnections connections,
                                                          const RunOptions& options);
-/// The same for a job route. This run also ends when the route's definition changes.
-[[nodiscard]] std::shared_ptr<service::Service> make_job_run(Replay replay, ReplayedRoute replayed,
-                                                             RunConnections connections,
-                                                             const RunOptions& options);
 
 }  // namespace postrider::replay

@@ -12,9 +12,9 @@
 #include "runtime/replay/event_record.hpp"
 #include "runtime/replay/replay_run.hpp"
 #include "runtime/replay/replay_table.hpp"
+#include "runtime/routes/backfills.hpp"
 #include "runtime/routes/destinations.hpp"
 #include "service/runner.hpp"
-#include "values/subscriber.hpp"
 
 namespace postrider::runtime {
 namespace {
@@ -60,21 +60,17 @@ replay::RunOptions run_options_of(const config::Settings& settings, observe::Log
   return options;
 }
 
-// Every worker with subscribers polls, and there may be many.
-milliseconds poll_interval_of(const config::Settings& settings, bool of_subscribers) {
-  const bool has_many_stores = settings.pool.serves_many_stores;
-  if (of_subscribers) return milliseconds(has_many_stores ? 10'000 : 5000);
+milliseconds poll_interval_of(const config::Settings& settings) {
   return std::clamp(settings.relay.sleep, milliseconds(250), max_poll_interval) *
-         (has_many_stores ? 5 : 1);
+         (settings.pool.serves_many_stores ? 5 : 1);
 }
 
 class ReplayService final : public service::Service {
  public:
-  ReplayService(const Session& session, std::vector<ReplayRoute> routes, observe::Log& log,
-                bool of_subscribers)
-      : Service(of_subscribers ? "subscriber_replay" : "replay"),
+  ReplayService(const Session& session, std::vector<ReplayRoute> routes, observe::Log& log)
+      : Service("replay"),
         relay_name_(session.settings().relay.name),
-        poll_interval_(poll_interval_of(session.settings(), of_subscribers)),
+        poll_interval_(poll_interval_of(session.settings())),
         options_(run_options_of(session.settings(), log)),
         routes_(std::move(routes)),
         backend_(session.backend()),
@@ -118,18 +114,13 @@ class ReplayService final : public service::Service {
     const auto target = std::ranges::find_if(
         routes_, [&](const ReplayRoute& each) { return each.route.name == seen.route; });
     if (target == routes_.end()) return {};  // Another relay may have this route.
-    auto replayed = POSTRIDER_TRY(replay::read_replayed_route(tables_, target->route));
-    // A subscriber's jobs move to another name or queue only while no process has the stored ones.
-    if (target->route.job && !are_placed_alike(target->route, replayed.route)) return {};
     auto database = backend_.database();
     const auto taken = POSTRIDER_TRY(take_lease(*database, seen, relay_name_, options_.lease_time,
                                                 Deadline::after(poll_timeout())));
     if (!taken.has_value()) return {};
-    const auto make = target->route.job ? replay::make_job_run : replay::make_run;
-    auto publisher = target->route.job ? nullptr : target->make_publisher();
-    return runs_->start(make(*taken, std::move(replayed),
-                             {backend_.database(), std::move(database), std::move(publisher)},
-                             options_));
+    return runs_->start(replay::make_run(
+        *taken, {target->route},
+        {backend_.database(), std::move(database), target->make_publisher()}, options_));
   }
 
   const std::string relay_name_;
@@ -141,7 +132,26 @@ class ReplayService final : public service::Service {
   std::optional<service::Runner> runs_;
 };
 
+Result<void> queue_again(const Session& session, const replay::Replay& seen) {
+  using Request = std::optional<BackfillRequest>;
+  return begin_backfill(
+      session, seen.route, [&](Tables& tables, const RouteRegistry& registry) -> Result<Request> {
+        const auto row = POSTRIDER_TRY(replay::read_replay(tables, seen.id));
+        const auto runs_it = [&](const Transfer& each) {
+          const auto* const backfill = each.as<transfer::Backfill>();
+          return backfill != nullptr && backfill->replay == row.id;
+        };
+        if (row.state != replay::state::running || std::ranges::any_of(registry.transfers, runs_it))
+          return Request();
+        return Request(backfill_of(row));
+      });
+}
+
 }  // namespace
+
+BackfillRequest backfill_of(const replay::Replay& row) {
+  return {{row.last_seq, transfer::Backfill::Purpose::replay, row.id}, row.progress.done_seq};
+}
 
 replay::ArchiveSource archive_source_of(const config::Settings& settings) {
   return {settings.archive_file, parse_event_record};
@@ -159,11 +169,7 @@ std::string_view replay_obstacle(const Route& route) {
 std::shared_ptr<service::Service> replay_service(const Session& session, observe::Log& log) {
   std::vector<ReplayRoute> routes;
   for (const auto& each : session.settings().routes) {
-    if (!replay_obstacle(each.route).empty()) continue;
-    if (each.route.job) {
-      routes.push_back({each.route, nullptr});
-      continue;
-    }
+    if (each.route.job || !replay_obstacle(each.route).empty()) continue;
     auto options = options_of(each);
     options.target_store = session.backend().target_store;
     // The relay has refused to start with a destination that cannot be found.
@@ -171,9 +177,25 @@ std::shared_ptr<service::Service> replay_service(const Session& session, observe
       routes.push_back({each.route, found->publisher});
   }
   if (routes.empty()) return nullptr;
-  const bool of_subscribers = std::ranges::all_of(
-      routes, [](const ReplayRoute& each) { return is_subscriber(each.route); });
-  return std::make_shared<ReplayService>(session, std::move(routes), log, of_subscribers);
+  return std::make_shared<ReplayService>(session, std::move(routes), log);
+}
+
+std::shared_ptr<service::Service> former_job_replays_service(const Session& session) {
+  std::vector<std::string> routes;
+  for (const auto& each : session.settings().routes) {
+    if (each.route.job) routes.insert(routes.end(), {each.route.name, each.route.renamed_from});
+  }
+  if (routes.empty()) return nullptr;
+  const auto step = [&session, routes](const service::Context&) -> Result<service::Next> {
+    auto tables = tables_of(session);
+    const auto running =
+        POSTRIDER_TRY(replay::list_replays(tables, {.state = replay::state::running}));
+    for (const auto& row : running) {
+      if (std::ranges::contains(routes, row.route)) POSTRIDER_TRY(queue_again(session, row));
+    }
+    return service::Next::done();
+  };
+  return service::make_service("former_job_replays", step);
 }
 
 }  // namespace postrider::runtime

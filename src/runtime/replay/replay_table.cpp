@@ -54,6 +54,24 @@ Result<Replay> change_state(Tables& tables, Replay row, const char* new_state, c
   return read_replay(tables, row.id);
 }
 
+/// Returns false if another process has the lease now.
+Result<bool> store_progress(Tables& tables, const Replay& held, Timestamp leased_until) {
+  const auto saved =
+      POSTRIDER_TRY(tables.execute("replays_save_progress", {{":done_seq", held.progress.done_seq},
+                                                             {":total", held.total},
+                                                             {":sent", held.progress.sent},
+                                                             {":failed", held.progress.failed},
+                                                             {":detail", held.progress.detail},
+                                                             {":leased_until", leased_until},
+                                                             {":id", held.id},
+                                                             {":token", held.token}}));
+  if (saved == 0) return false;
+  if (held.state != state::running) POSTRIDER_TRY(store_state(tables, held, state::running));
+  return true;
+}
+
+}  // namespace
+
 Result<Replay> insert_replay(Tables& tables, const Replay& request,
                              const std::string& description) {
   const auto last = POSTRIDER_TRY(tables.first<std::int64_t>("replays_last_id"));
@@ -83,8 +101,6 @@ Result<Replay> insert_replay(Tables& tables, const Replay& request,
   POSTRIDER_TRY(tables.audit(who, "replay", request.route, detail));
   return read_replay(tables, id);
 }
-
-}  // namespace
 
 Result<std::vector<Replay>> list_replays(Tables& tables, const ReplayFilter& filter) {
   return tables.select("replays_read",
@@ -126,17 +142,15 @@ Result<Replay> cancel_replay(Database& database, std::int64_t id, const Operator
   });
 }
 
-Result<Replay> resume_replay(Database& database, std::int64_t id, bool skip_failed,
-                             const Operator& who, Deadline deadline) {
-  return transact(database, deadline, [&](Tables& tables) -> Result<Replay> {
-    auto row = POSTRIDER_TRY(read_replay(tables, id));
-    if (row.state != state::failed && row.state != state::cancelled) {
-      return refusal(fmt::format(
-          "replay {} is {}. Only a failed or cancelled replay can be resumed.", id, row.state));
-    }
-    row.skip_failed = row.skip_failed || skip_failed;
-    return change_state(tables, row, state::running, who, "replay_resume");
-  });
+Result<Replay> resume_replay(Tables& tables, std::int64_t id, bool skip_failed,
+                             const Operator& who) {
+  auto row = POSTRIDER_TRY(read_replay(tables, id));
+  if (row.state != state::failed && row.state != state::cancelled) {
+    return refusal(fmt::format("replay {} is {}. Only a failed or cancelled replay can be resumed.",
+                               id, row.state));
+  }
+  row.skip_failed = row.skip_failed || skip_failed;
+  return change_state(tables, row, state::running, who, "replay_resume");
 }
 
 Result<std::optional<Replay>> take_lease(Database& database, const Replay& seen,
@@ -154,21 +168,6 @@ Result<std::optional<Replay>> take_lease(Database& database, const Replay& seen,
     const auto row = POSTRIDER_TRY(read_replay(tables, seen.id));
     return Taken(row);
   });
-}
-
-Result<bool> store_progress(Tables& tables, const Replay& held, Timestamp leased_until) {
-  const auto saved =
-      POSTRIDER_TRY(tables.execute("replays_save_progress", {{":done_seq", held.progress.done_seq},
-                                                             {":total", held.total},
-                                                             {":sent", held.progress.sent},
-                                                             {":failed", held.progress.failed},
-                                                             {":detail", held.progress.detail},
-                                                             {":leased_until", leased_until},
-                                                             {":id", held.id},
-                                                             {":token", held.token}}));
-  if (saved == 0) return false;
-  if (held.state != state::running) POSTRIDER_TRY(store_state(tables, held, state::running));
-  return true;
 }
 
 Result<std::optional<Replay>> save_progress(Database& database, const Replay& held,

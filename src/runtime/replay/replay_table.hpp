@@ -32,23 +32,21 @@ struct ReplayFilter {
 /// `description` is the filter in words, for the audit.
 [[nodiscard]] Result<Replay> create_replay(Database& database, const Replay& request,
                                            const std::string& description, Deadline deadline);
+/// The same in the transaction `tables`.
+[[nodiscard]] Result<Replay> insert_replay(Tables& tables, const Replay& request,
+                                           const std::string& description);
 
 /// Both return the changed replay. Errors: `invalid_argument` if there is no such replay, or if its
 /// state does not allow the change.
 [[nodiscard]] Result<Replay> cancel_replay(Database& database, std::int64_t id, const Operator& who,
                                            Deadline deadline);
-[[nodiscard]] Result<Replay> resume_replay(Database& database, std::int64_t id, bool skip_failed,
-                                           const Operator& who, Deadline deadline);
+[[nodiscard]] Result<Replay> resume_replay(Tables& tables, std::int64_t id, bool skip_failed,
+                                           const Operator& who);
 
 /// Takes the lease and returns the current row, or nothing if another relay was faster.
 [[nodiscard]] Result<std::optional<Replay>> take_lease(Database& database, const Replay& seen,
                                                        const std::string& relay,
                                                        milliseconds lease_time, Deadline deadline);
-
-/// Stores the progress of `held`, and its state as `save_progress` does. Returns false if another
-/// process has the lease now. Requires: `tables` is a transaction.
-[[nodiscard]] Result<bool> store_progress(Tables& tables, const Replay& held,
-                                          Timestamp leased_until);
 
 /// Stores the progress of `held` and renews its lease; a `lease_time` of zero releases it. Also
 /// stores its state if that is completed or failed, unless the replay was cancelled.

@@ -2,21 +2,15 @@
 
 #include "core/routes/places.hpp"
 #include "runtime/routes/registry_tables.hpp"
-#include "values/registry_codec.hpp"
 
 namespace postrider::replay {
-
-Route job_route_in_force(const StoredRoutes& stored, const Route& own) {
-  for (const auto& each : definitions_in_force(stored)) {
-    if (each.name == own.name && each.job) return each;
-  }
-  return own;
-}
 
 Result<ReplayedRoute> read_replayed_route(Tables& tables, const Route& own) {
   if (!own.job) return ReplayedRoute{own};
   const auto registry = POSTRIDER_TRY(runtime::read_registry(tables));
-  ReplayedRoute found{job_route_in_force(stored_routes_of(registry), own)};
+  const auto stored = registry.routes.find(own.name);
+  const bool is_stored = stored != registry.routes.end() && stored->second.route().job;
+  ReplayedRoute found{is_stored ? stored->second.route() : own};
   if (const auto* const record = core::find_in_force(registry, own.name)) {
     for (const auto& [former, target] : record->former_names) {
       if (!registry.routes.contains(former)) found.former_names.push_back(former);

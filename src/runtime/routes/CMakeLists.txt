@@ -2,6 +2,7 @@
 postrider_subject(routes
   USES session
   SOURCES
+    backfills.hpp backfills.cpp
     backlog_tables.hpp backlog_tables.cpp
     destinations.hpp destinations.cpp
     health_report.hpp health_report.cpp
@@ -13,6 +14,7 @@ postrider_subject(routes
     report_fence.hpp report_fence.cpp
     route_ages.hpp route_ages.cpp
     route_history.hpp route_history.cpp
+    route_jobs.hpp route_jobs.cpp
     route_log.hpp route_log.cpp
     route_places.hpp route_places.cpp
     route_recorder.hpp route_recorder.cpp

@@ -9,6 +9,7 @@
 #include "base/urgent_scope.hpp"
 #include "core/routes/places.hpp"
 #include "core/routes/succession.hpp"
+#include "runtime/routes/backfills.hpp"
 #include "runtime/routes/backlog_tables.hpp"
 #include "runtime/routes/route_history.hpp"
 #include "runtime/routes/route_places.hpp"
@@ -110,16 +111,20 @@ Result<void> write_registry_rows(Tables& tables, const RouteRegistry& before,
 
 class SqlRegistryTransaction final : public engine::RegistryTransaction {
  public:
-  SqlRegistryTransaction(Tables& tables, const Operator& who, std::int64_t last_seq,
+  SqlRegistryTransaction(Tables& tables, const Operator& who, const RouteRegistry& registry,
                          std::size_t page_events)
-      : tables_(tables), who_(who), last_seq_(last_seq), page_events_(page_events) {}
+      : tables_(tables), who_(who), registry_(registry), page_events_(page_events) {}
 
   Result<core::TransferPage> read_page(const Transfer& transfer) override {
+    if (transfer.is<transfer::Backfill>() && !transfer.from.empty())
+      return prepare_backfill_page(tables_, registry_, transfer, page_events_);
     return read_waiting_events(tables_, transfer, page_events_);
   }
 
   Result<void> apply(const core::TransferStep& step, RouteRegistry& registry) override {
     POSTRIDER_TRY(move_waiting_events(tables_, step));
+    if (step.backfill && step.backfill->replay != 0)
+      POSTRIDER_TRY(record_replay_progress(tables_, step));
     if (step.discards_after)
       POSTRIDER_TRY(discard_owed(tables_, step.from, *step.discards_after, who_));
     return read_owed_places(tables_, registry);
@@ -171,7 +176,7 @@ class SqlRegistryTransaction final : public engine::RegistryTransaction {
     const auto unrouted = POSTRIDER_TRY(tables_.first<std::int64_t>("registry_first_unrouted"));
     const auto owed = POSTRIDER_TRY(owed_extent(tables_, route, 0));
     auto detail = fmt::format("the new destination gets the events from seq {} on",
-                              unrouted.value_or(last_seq_ + 1));
+                              unrouted.value_or(registry_.last_seq + 1));
     if (owed.events > 0)
       detail += fmt::format(", and a backlog from seq {} to {}", owed.first_seq, owed.last_seq);
     return tables_.audit(who_, "route_redirect", route, detail);
@@ -179,7 +184,7 @@ class SqlRegistryTransaction final : public engine::RegistryTransaction {
 
   Tables& tables_;
   const Operator& who_;
-  std::int64_t last_seq_;
+  const RouteRegistry& registry_;
   std::size_t page_events_;
 };
 
@@ -215,7 +220,7 @@ Result<void> change_in_pages(Tables& tables, const Operator& who, bool is_relay,
     subscribers = POSTRIDER_TRY(end_all_reservations(tables));
     after = before = POSTRIDER_TRY(read_registry_parts(tables));
     POSTRIDER_TRY(restore_from_history(tables, after, is_relay));
-    SqlRegistryTransaction transaction(tables, who, before.last_seq, page_events);
+    SqlRegistryTransaction transaction(tables, who, after, page_events);
     POSTRIDER_TRY(work(after, transaction));
     stored = stored_routes_of(after);
     return {};

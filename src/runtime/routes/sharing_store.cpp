@@ -107,8 +107,10 @@ class RegisteredStore final : public SharingStore {
   Result<engine::RouteMemberOptions> admit(Deadline deadline) {
     POSTRIDER_TRY(check_privileges(session_, "relay", deadline));
     const auto registry = POSTRIDER_TRY(registry_->read(deadline));
-    for (auto& each : own_)
+    for (auto& each : own_) {
       each.route = core::with_stored_predecessor(registry, std::move(each.route));
+      each.starts_from_beginning = std::ranges::contains(sharing_.from_beginning, each.route.name);
+    }
     engine::RouteMemberOptions options{own_, route_policy(session_.settings(), sharing_.owner)};
     options.on_look = [this](const RouteRegistry& seen, const core::RouteChanges& changes) {
       last_seen_ = seen;

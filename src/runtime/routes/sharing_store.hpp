@@ -25,6 +25,7 @@ struct RouteSharing {
   std::function<void(const RouteRegistry&)> on_look = {};
   /// Called when a whole lease call has succeeded, even if the relay only stands by.
   std::function<void()> on_ready = {};
+  std::vector<std::string> from_beginning = {};  ///< See `RoutePolicy`.
 };
 
 /// Its leases carry the routes in force, in place of `stored_routes`.

@@ -60,10 +60,10 @@ Result<void> read_subscriber(const nlohmann::json& object, Declarations& declare
   const auto on_failed = word.empty() ? job.on_failed : parse_on_failed(word);
   if (!word.empty() && !on_failed)
     return unusable_subscriber(job.policy.job, "on_failed must be skip or halt.");
-  return declared.subscribe(
-      job,
-      {object.at("on").get<std::vector<std::string>>(), declared_field(object, "ordered", true),
-       declared_field<std::string>(object, "renamed_from", ""), on_failed});
+  return declared.subscribe(job, {object.at("on").get<std::vector<std::string>>(),
+                                  declared_field(object, "ordered", true),
+                                  declared_field<std::string>(object, "renamed_from", ""),
+                                  on_failed, declared_field(object, "from_beginning", false)});
 }
 
 Result<Declarations> read_declarations(nlohmann::json hello) {
@@ -91,7 +91,7 @@ Result<Declarations> read_declarations(nlohmann::json hello) {
 }  // namespace
 
 Result<void> Declarations::subscribe(const EnqueueRequest& job, Subscription subscription) {
-  auto [events, is_ordered, renamed_from, on_failed] = std::move(subscription);
+  auto [events, is_ordered, renamed_from, on_failed, wants_history] = std::move(subscription);
   const auto& policy = job.policy;
   const auto order = is_ordered ? Order::aggregate : Order::none;
   if (std::ranges::count(retired, subscriber_route_name(policy.job)) > 0) {
@@ -120,6 +120,7 @@ Result<void> Declarations::subscribe(const EnqueueRequest& job, Subscription sub
     if (misspelt && misspelt->severity == FindingSeverity::error)
       return unusable_subscriber(policy.job, misspelt->what + " " + misspelt->fix);
   }
+  if (wants_history) from_beginning.push_back(name);
   subscribers.push_back(std::move(route));
   definitions.insert_or_assign(policy.job, job);
   return {};

@@ -21,6 +21,7 @@ struct Subscription {
   bool is_ordered = true;
   std::string renamed_from;
   std::optional<OnFailed> on_failed = {};
+  bool from_beginning = false;
 };
 
 struct Declarations {
@@ -31,6 +32,7 @@ struct Declarations {
   std::optional<Unrouted> unrouted = {};         ///< It replaces the setting `relay.unrouted`.
   std::vector<Route> finishing = {};  ///< retired subscribers that the code still declares
   JobDefinitions definitions = {};
+  std::vector<std::string> from_beginning = {};  ///< the routes that start with the retained events
 
   /// `job` has the name, the queue and the options. Errors of both: `config_invalid`.
   [[nodiscard]] Result<void> subscribe(const EnqueueRequest& job, Subscription subscription);

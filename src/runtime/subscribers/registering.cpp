@@ -26,6 +26,7 @@ Result<RouteRegistry> visit_registry(const Session& session, const Declarations&
   std::optional<core::RouteRefusal> refusal;
   engine::RouteMemberOptions options{{}, route_policy(own.settings(), subscribers_owner), false};
   options.policy.counts_absences = false;
+  options.policy.from_beginning = declared.from_beginning;
   options.on_look = [&](const RouteRegistry& registry, const auto&) { seen = registry; };
   options.reconcile = [&](RouteRegistry& registry, const core::RoutePolicy& policy) {
     refusal = core::refusal_of(registry, own_routes(own, subscribers_owner, false));
@@ -86,7 +87,9 @@ Result<RouteRegistry> register_subscribers(const Session& session, const Declara
   auto tables = tables_of(session);
   POSTRIDER_TRY(check_tables(tables));
   if (declared.subscribers.empty()) return RouteRegistry();
-  return visit_registry(session, {declared.subscribers, {}, {}, {}}, until);
+  Declarations added{declared.subscribers, {}, {}, {}};
+  added.from_beginning = declared.from_beginning;
+  return visit_registry(session, added, until);
 }
 
 std::shared_ptr<service::Service> retiring_service(const Session& session,

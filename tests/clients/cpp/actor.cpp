@@ -224,7 +224,10 @@ void serve_subscribers(const std::string& mode) {
   });
   app.on(
       JobType<JsonText>(is_next ? "journal" : "audit", {.queue = "audits", .retry_delays = {50ms}}),
-      audit, {.events = {"order.*", "invoice.written"}, .renamed_from = is_next ? "audit" : ""});
+      audit,
+      {.events = {"order.*", "invoice.written"},
+       .renamed_from = is_next ? "audit" : "",
+       .from_beginning = true});
   if (is_next) {
     app.retire("mail");
   } else {

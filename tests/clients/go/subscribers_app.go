@@ -32,7 +32,7 @@ func serveSubscribers(ctx context.Context, mode string) error {
 		postrider.Inbox(client, func(ctx context.Context, tx *sql.Tx, job *postrider.Job[placedOrder]) error {
 			return emit(ctx, tx, "invoice.written", job.Payload.Name)
 		}))
-	name, audit := "audit", postrider.Subscription{On: []string{"order.*", "invoice.written"},
+	name, audit := "audit", postrider.Subscription{On: []string{"order.*", "invoice.written"}, FromBeginning: true,
 		Options: postrider.JobOptions{Queue: "audits", RetryDelays: []time.Duration{50 * time.Millisecond}}}
 	if os.Getenv("APP_NEXT") != "" {
 		name, audit.RenamedFrom = "journal", "audit"

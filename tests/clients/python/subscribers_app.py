@@ -33,7 +33,7 @@ def invoice(job: postrider.Attempt[Order], tx: Any) -> None:
 
 
 @worker.job("journal" if IS_NEXT else "audit", on=["order.*", "invoice.written"], queue="audits", retry_delays=[0.05],
-            renamed_from="audit" if IS_NEXT else None)
+            renamed_from="audit" if IS_NEXT else None, from_beginning=True)
 @postrider.inbox(connect)
 def audit(job: postrider.Attempt, tx: Any) -> None:
     if job.type == "order.placed" and job.number == 1:

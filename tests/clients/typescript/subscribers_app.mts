@@ -30,6 +30,7 @@ worker.job(isNext ? "journal" : "audit", inbox(pool, async (job, tx) => {
   await emit(tx, "noted", `${job.type} ${job.aggregate?.id ?? ""} ${job.headers.by ?? ""}`);
 }), {
   on: ["order.*", "invoice.written"], queue: "audits", retryDelaysMs: [50], renamedFrom: isNext ? "audit" : undefined,
+  fromBeginning: true,
 });
 if (isNext) {
   worker.retire("mail");

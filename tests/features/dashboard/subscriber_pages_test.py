@@ -81,7 +81,9 @@ class SubscriberPages(Browser):
         self.go("Routes")
         self.click("invoice")
         self.click("Replay events to subscriber.invoice")
-        self.see("1 event of all types", "Left out: 1 with a job.", "1 event would follow a newer event")
+        self.see("1 event of all types", "Left out: 1 with a job.", "1 event would follow a newer event",
+                 "postrider rebuild")
         self.photograph("subscriber-replay")
+        self.use('//input[@name="out_of_order"]', lambda box: box.click())
         self.click("Start replay")
         await_jobs(5)

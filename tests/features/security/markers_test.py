@@ -58,7 +58,7 @@ CHANGING = """
     job discard --all --dry-run | dead retry --all --dry-run | dead discard --all --yes | deliveries retry {deliveries}
     deliveries discard {deliveries} | events discard --type note --yes | inbox retry --all --yes
     inbox discard --all --yes | queue limit default 1/1s | queue pause default | queue resume default
-    route pause all | route resume all | route forget gone | route subscribe
+    route pause all | route resume all | route forget gone | route subscribe | rebuild all --dry-run
     replay --route all --dry-run | replay cancel {replays} | replay resume {replays} | target revive telegram:1 7
     saga retry {sagas} score | saga answer {sagas} score ok | saga skip-step {sagas} stock
     saga signal {sagas} packing | saga resume {sagas} | saga migrate {sagas} --to 1
