@@ -16,4 +16,5 @@ postrider_feature(jobs
     job_view.hpp job_view.cpp
     owed_jobs.hpp owed_jobs.cpp
     queue.cpp
+    route_reruns.hpp route_reruns.cpp
   SQL sql/job_backlog.sql sql/job_changes.sql sql/job_search.sql sql/owed_jobs.sql)

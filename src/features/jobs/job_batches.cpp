@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "features/jobs/owed_jobs.hpp"
+#include "features/jobs/route_reruns.hpp"
 #include "runtime/routes/backlog_tables.hpp"
 #include "store/common/headers_codec.hpp"
 #include "store/common/list_parameters.hpp"
@@ -107,8 +108,11 @@ Result<JobChanges> rerun_jobs(std::span<const FoundJob> jobs, const Operator& wh
   const auto random = system_random();
   IdGenerator generator(system_clock(), *random);
   JobChanges changes;
+  if (finished.size() < jobs.size())
+    POSTRIDER_TRY(rerun_unordered(tables, row_ids_of(jobs), who, changes));
   std::set<std::pair<std::string, std::string>> keys;
   std::vector<std::string> originals;
+  std::vector<std::string> copies;
   std::vector<NewEvent> events;
   for (auto& job : finished) {
     if (job.erased_at) {
@@ -123,14 +127,15 @@ Result<JobChanges> rerun_jobs(std::span<const FoundJob> jobs, const Operator& wh
       if (!job.aggregate.type.empty()) event.aggregate = job.aggregate;
       if (!job.headers.empty()) event.headers = POSTRIDER_TRY(store::decode_headers(job.headers));
       originals.push_back(job.row);
-      changes.new_ids.push_back(event.id.value().value().to_string());
+      copies.push_back(event.id.value().value().to_string());
     }
   }
   if (events.empty()) return changes;
   POSTRIDER_TRY(tables::write_events_of_jobs(tables, events));
-  SqlParameters pairs{store::id_list(originals), store::id_list(changes.new_ids, ":new_id_list")};
-  changes.changed = static_cast<std::size_t>(POSTRIDER_TRY(tables.execute("job_rerun", pairs)));
-  if (changes.changed != events.size()) {
+  SqlParameters pairs{store::id_list(originals), store::id_list(copies, ":new_id_list")};
+  changes.changed += events.size();
+  changes.new_ids.append_range(copies);
+  if (POSTRIDER_TRY(tables.execute("job_rerun", pairs)) != std::ssize(events)) {
     // The pairs have shifted, so nothing of this may commit.
     return Error{ErrorCode::unavailable, Disposition::retry,
                  "a job was purged while it was being copied. Run the command again.", "cli", ""};

@@ -17,6 +17,7 @@
 #include "features/jobs/job_list.hpp"
 #include "features/jobs/job_view.hpp"
 #include "features/jobs/owed_jobs.hpp"
+#include "features/jobs/route_reruns.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -83,6 +84,8 @@ class JobsChange final : public BulkChange {
         find_jobs(call_, action_.action, static_cast<std::size_t>(limit), tables, console_));
     if (action_.action == JobAction::retry && !options_.batches.batch)
       successors_ = count_successors(failed_jobs(), session_);
+    if (action_.action == JobAction::rerun && !matches_.jobs.empty())
+      POSTRIDER_TRY(route_reruns_.plan(matches_.jobs));
     return matches_.jobs.size();
   }
 
@@ -109,6 +112,10 @@ class JobsChange final : public BulkChange {
   Result<std::size_t> change_from(std::size_t first) override {
     const Operator who{operator_name(options_.operator_name), options_.reason,
                        described_filter(options_)};
+    if (first == 0 && action_.action == JobAction::rerun) {
+      const auto ordered = POSTRIDER_TRY(route_reruns_.rerun_ordered(who));
+      add(ordered, 0);
+    }
     const auto rest = std::span<const FoundJob>(matches_.jobs).subspan(first);
     const auto batch = rest.first(std::min(rest.size(), action_.batch_rows));
     const auto changes = POSTRIDER_TRY(change_jobs(action_.action, batch, who, session_));
@@ -129,12 +136,22 @@ class JobsChange final : public BulkChange {
     total_.key_taken += changes.key_taken;
     total_.erased += changes.erased;
     if (named_ > 0) new_ids_.append_range(changes.new_ids);
+    total_.successors.insert_range(changes.successors);
+    follow_replaced_cursor();
   }
 
   void stop(std::string_view why) {
     matches_.cut = why;
     if (named_ > 0) return;
     matches_.next = tried_ == 0 ? options_.after : matches_.cursor_after(matches_.jobs[tried_ - 1]);
+    follow_replaced_cursor();
+  }
+
+  // A cursor must name a row that still exists.
+  void follow_replaced_cursor() {
+    const auto row = matches_.next.substr(0, matches_.next.find('~'));
+    if (const auto found = total_.successors.find(row); found != total_.successors.end())
+      matches_.next.replace(0, row.size(), found->second);
   }
 
   [[nodiscard]] std::string why_skipped() const {
@@ -147,7 +164,7 @@ class JobsChange final : public BulkChange {
     explain(matches_.of_sagas, " of unfinished sagas. Use `postrider saga cancel` for those.");
     explain(total_.key_taken, ", because an open job has the same unique key.");
     explain(total_.erased, " whose payload was erased.");
-    explain(tried_ - total_.changed - total_.key_taken - total_.erased,
+    explain(tried_ - std::min(tried_, total_.changed + total_.key_taken + total_.erased),
             " that changed in the meantime, or had been asked to stop before.");
     return fmt::format("{}", fmt::join(sentences, " "));
   }
@@ -193,6 +210,7 @@ class JobsChange final : public BulkChange {
   std::size_t named_ = 0;  // different ids on the command line
   JobMatches matches_;
   Successors successors_;
+  RouteReruns route_reruns_{session_};
   std::size_t tried_ = 0;
   JobChanges total_;
   std::vector<std::string> new_ids_;

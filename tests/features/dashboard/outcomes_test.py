@@ -140,7 +140,7 @@ class Outcomes:
         self.assertIsNone(timeline["orders"]["at"])
         self.assertGreater(timeline["proven"]["at"], self.cli_json("audit")["records"][0]["at"])
 
-    def test_the_event_of_a_rerun_job_goes_to_no_route(self) -> None:
+    def test_a_rerun_job_belongs_to_the_same_event(self) -> None:
         self.configure(JOB_ROUTE + file_route("log"))
         self.write("parcel.packed")
         self.cli("relay")
@@ -148,7 +148,8 @@ class Outcomes:
         self.cli("job", "cancel", job["id"])
         self.cli("job", "rerun", job["id"], "--yes")
         rerun = self.cli_json("job", "list", "--status", "pending")["jobs"][0]
-        self.assertNotIn("log", self.timeline(rerun["event_id"]))
+        self.assertEqual(rerun["event_id"], job["event_id"])
+        self.assertNotEqual(rerun["id"], job["id"])
 
     def test_repairs_of_sagas_are_audited(self) -> None:
         for version in (1, 2):

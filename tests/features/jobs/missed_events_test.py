@@ -1,4 +1,4 @@
-"""`postrider replay` gives a subscriber or a job route the events that it has missed."""
+"""A subscriber or a job route gets retained events: at its start, by a replay, by a rebuild and by a rerun."""
 
 import json
 import os
@@ -9,7 +9,7 @@ from typing import Any
 
 import administered
 import own_servers as servers
-from deployed import job_route, route
+from deployed import by_aggregate, job_route, route
 from own_servers import eventually
 from subscribers_test import ALL, BILL, HALT, HERE, Subscribed
 
@@ -43,12 +43,9 @@ class Replays(Missed):
         self.assertIn("3 events would follow a newer event", self.cli("replay", "--route=invoice", "--dry-run"))
         self.assertIn("cannot know", self.cli("replay", "--route=invoice", "--archive", "--yes", code=65))
 
-        self.stop(old)
-        self.replay("invoice", "--yes")
-        self.assertEqual(self.replay("invoice", "--yes")["total"], 7)
-        old = self.worker({"invoice": ALL, "stock": ALL})
-        second = json.loads(self.cli("replay", "show", "2", "--wait", "--format=json"))
-        self.assertEqual([second["state"], second["sent"]], ["completed", 0])
+        self.assertIn("`postrider rebuild invoice`", self.cli("replay", "--route=invoice", "--yes", code=65))
+        self.assertEqual(self.replay("invoice", "--yes", "--wait", "--aggregate=k/1")["sent"], 2)
+        self.assertEqual(self.replay("invoice", "--yes", "--wait", "--out-of-order")["sent"], 5)
         self.await_booked("invoice", *range(7))
         self.assert_once_and_in_order(self.booked("invoice")[1:], 7)
         self.assertEqual(self.booked("stock"), [9])
@@ -65,14 +62,14 @@ class Replays(Missed):
         self.register({"invoice": ALL | HALT})
         self.write(30)
         self.drain(route("audit"))
-        plan = self.replay("invoice", "--yes", "--rate", "40")
-        self.assertEqual([plan["total"], plan["left_out"]["undelivered"]], [30, 1])
-        self.assertIn("a worker with this subscriber", plan["detail"])
+        plan = self.replay("invoice", "--yes")
+        self.assertEqual([plan["total"], plan["left_out"]["undelivered"], plan["follow_newer"]], [30, 1, 0])
 
         (self.folder / "invoice.refuses.1").touch()
         self.worker({"invoice": ALL | HALT})
         self.await_booked("invoice", *(n for n in range(31) if n % 3 != 1))
         self.cli("replay", "show", "1", "--wait")
+        self.assertEqual([n for n in self.booked("invoice") if n % 3 == 0], list(range(0, 31, 3)))
         self.assertEqual([n for n in self.booked("invoice") if n % 3 == 1], [])
         self.assertEqual(self.replay("invoice", "--dry-run", "--include-discarded")["total"], 0)
 
@@ -97,23 +94,106 @@ class Replays(Missed):
         eventually(lambda: self.cli("purge", "--events", "--older-than", "1s") and not self.sql.count("outbox_events"))
         self.assertIn("purged with their jobs", self.cli("replay", "--route=invoice", "--yes"))
 
-    def test_the_copy_that_a_rerun_makes_is_no_missed_event(self) -> None:
-        version = {"invoice": ALL, "mail": ALL}
-        old = self.worker(version)
-        self.write(0, 1, 2)
-        self.await_booked("mail", 0, 1, 2)
+    def test_a_rerun_is_a_new_job_of_the_same_event_and_keeps_the_order(self) -> None:
+        self.worker({"invoice": ALL, "mail": ALL | {"ordered": False}})
+        self.write(0, 1, 3)
+        for account in "invoice", "mail":
+            self.await_booked(account, 0, 1, 3)
         self.await_all_jobs()
-        (self.folder / "mail.refuses.1").touch()
-        self.cli("job", "rerun", "--job=mail", "--status=completed", "--yes")
-        eventually(lambda: self.sql.count("outbox_deliveries WHERE status = 'failed'"), 0.1)
-        (self.folder / "mail.refuses.1").unlink()
-        self.cli("dead", "retry", "--route=mail", "--yes")  # Its next generation has another id.
-        eventually(lambda: len(self.booked("mail")) == 6, 0.1)
-        self.assertEqual(self.replay("invoice", "--dry-run")["total"], 0)
 
+        refusal = self.cli("job", "rerun", "--job=invoice", "--limit=1", "--yes", code=65)
+        self.assertIn("`postrider rebuild invoice", refusal)
+        self.cli("job", "rerun", "--job=invoice", "--yes")
+        first = json.loads(self.cli("job", "rerun", "--job=mail", "--limit=1", "--yes", "--format=json"))
+        self.cli("job", "rerun", "--job=mail", "--after", first["next"], "--yes")
+        eventually(lambda: len(self.booked("invoice")) == len(self.booked("mail")) == 6, 0.1)
+        self.assertEqual([n for n in self.booked("invoice") if n != 1], [0, 3, 0, 3])
+        self.assertCountEqual(self.booked("mail"), [0, 1, 3] * 2)
+        self.assertEqual(self.sql.count("outbox_events"), 3)
+        self.cli("verify")
+
+    def test_a_subscriber_that_starts_from_the_beginning_gets_routed_and_held_events_first(self) -> None:
+        self.write(0, 1, 2)
+        self.drain(route("audit", events="other"))
+        self.write(3, 4, 5)
+        self.sql.run("UPDATE outbox_events SET routed_at = created_at WHERE seq > 3")
+        self.cli("job", "enqueue", "a.job", "--queue", "other", "--delay", "1h")
+        version = {"invoice": ALL | {"from_beginning": True}, "stock": ALL}
+        self.register(version)
+        self.write(6, 7, 8)
+        self.worker(version)
+        self.await_booked("invoice", *range(9))
+        self.await_booked("stock", 6, 7, 8)
+        self.assert_once_and_in_order(self.booked("invoice"), 9)
+        self.assertCountEqual(self.booked("stock"), [0, 1, 2, 6, 7, 8])
+        self.cli("verify")
+
+    def test_each_rebuild_under_traffic_gives_every_event_once_also_after_a_rename(self) -> None:
+        (self.folder / "invoice.refuses.-4").touch()
+        old = self.worker({"invoice": ALL})
+        self.write(*(earlier := range(-5, 0)))
+        self.await_booked("invoice", -5, -3, -2)
         self.stop(old)
-        self.worker(version | {"stock": ALL})
-        self.assertEqual(self.replay("stock", "--yes", "--wait")["sent"], 3)
+        self.worker({"invoice": BILL})
+        eventually(lambda: "Bill" in self.stored(), 0.1)
+        (self.folder / "invoice.refuses.-4").unlink()
+        self.assertIn("`postrider route pause Bill`", self.cli("rebuild", "Bill", "--yes", code=65))
+        self.assertEqual(json.loads(self.cli("rebuild", "Bill", "--dry-run", "--format=json"))["events"], 5)
+
+        heartbeat = self.config('[worker]\nheartbeat = "500ms"\ndead_after = "4s"\n')
+        with self.writing():
+            for _ in range(2):
+                self.cli("route", "pause", "Bill")
+                self.assertIn("still paused", self.cli("rebuild", "Bill", "--yes", heartbeat))
+                self.cli("verify")
+                self.sql.run("DELETE FROM ledger")
+                self.cli("route", "resume", "Bill")
+                self.await_booked("invoice", *earlier, *range(self.written))
+        self.await_booked("invoice", *earlier, *range(self.written))
+        self.assertEqual(by_aggregate(self.booked("invoice")), by_aggregate(range(-5, self.written)))
+        self.assertEqual(self.sql.count("outbox_events"), self.written + 5)
+        self.cli("verify")
+
+    def test_a_rebuild_waits_for_a_running_job_and_holds_up_nobody_else(self) -> None:
+        (self.folder / "invoice.blocks.1").touch()
+        self.worker({"invoice": ALL, "stock": ALL})
+        self.write(0, 1)
+        eventually((self.folder / "invoice.blocked").exists, 0.05)
+        self.await_booked("invoice", 0)
+        rebuild = self.start("rebuild", "invoice", "--live", "--yes")
+        eventually(lambda: self.sql.count("postrider_audit WHERE action = 'rebuild'"), 0.05)
+        self.write(4)
+        self.await_booked("stock", 4)
+        self.assertIsNone(rebuild.poll())
+
+        (self.folder / "invoice.blocks.1").unlink()
+        self.assertEqual(rebuild.wait(servers.PATIENCE), 0)
+        eventually(lambda: len(self.booked("invoice")) == 5, 0.1)
+        self.assertEqual([n for n in self.booked("invoice") if n != 0], [1, 1, 4])
+
+    def test_a_replay_of_jobs_that_the_last_release_has_begun_is_finished(self) -> None:
+        self.write_missed(0, 1, 2)
+        self.register({"invoice": ALL})
+        self.replay("invoice", "--yes", "--wait")
+        self.sql.run("DELETE FROM outbox_owed")
+        self.sql.run("UPDATE outbox_replays SET state = 'running', done_seq = 1, sent = 1")
+        self.worker({"invoice": ALL})
+        self.assertEqual(json.loads(self.cli("replay", "show", "1", "--wait", "--format=json"))["sent"], 3)
+        self.await_booked("invoice", 1, 2)
+        self.assertNotIn(0, self.booked("invoice"))
+
+    def test_a_line_that_is_longer_than_a_page_keeps_its_order_in_a_rename(self) -> None:
+        (self.folder / "invoice.refuses.0").touch()
+        old = self.worker({"invoice": ALL})
+        numbers = range(0, 1530, 3)
+        self.write(*numbers)
+        eventually(lambda: self.sql.count("outbox_deliveries") == len(numbers)
+                   and self.sql.count("outbox_deliveries WHERE status = 'failed'"), 0.1)
+        self.stop(old)
+        self.worker({"invoice": BILL | {"queue": "slow"}, "stock": ALL})
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE job = 'Bill'") == len(numbers), 0.1)
+        self.assertEqual(self.booked("invoice"), [])
+        self.assertEqual(self.sql.count("outbox_deliveries WHERE available_at > '2200-01-01'"), 0)
 
     def test_jobs_under_a_forgotten_name_are_repeated_only_on_request(self) -> None:
         old = self.worker({"invoice": ALL})
@@ -144,13 +224,12 @@ class Replays(Missed):
         self.relay(job_route("fees"))
         self.write(3)
         eventually(lambda: self.jobs() == [3], 0.1)
-        self.assertEqual(self.replay("fees", "--yes", "--wait")["sent"], 3)
-        self.assertEqual(self.sql.run("SELECT priority FROM outbox_deliveries ORDER BY event_seq"),
-                         [(1,), (1,), (1,), (0,)])
+        self.assertEqual(self.replay("fees", "--yes", "--wait", "--out-of-order")["sent"], 3)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE priority = 0") == 4, 0.1)
 
 
 class Kills(Missed):
-    EVENTS, AGGREGATES, RATE = 1500, 499, 1000
+    EVENTS, AGGREGATES = 1500, 499
 
     def start_worker(self) -> Any:
         flag = self.config('[metrics]\nworker_listen = "off"\n[worker]\nheartbeat = "500ms"\ndead_after = "4s"\n')
@@ -159,12 +238,13 @@ class Kills(Missed):
         eventually(lambda: "worker_started" in process.log(), 0.05)
         return process
 
-    def made(self) -> int:
-        return int(self.sql.run("SELECT sent FROM outbox_replays")[0][0])
+    def handled(self) -> list[int]:
+        path = self.folder / "handled.txt"
+        return list(dict.fromkeys(map(int, path.read_text().split()))) if path.exists() else []
 
-    def await_made(self, count: int) -> None:
-        while (before := self.made()) < count:
-            eventually(lambda: self.made() > before, 0.05)  # noqa: B023
+    def await_handled(self, count: int) -> None:
+        while (before := len(self.handled())) < count:
+            eventually(lambda: len(self.handled()) > before, 0.05 + self.EVENTS / 1e6)  # noqa: B023
 
     def kill(self, worker: Any) -> int:
         """Returns the peak memory of its program, in KiB."""
@@ -177,40 +257,27 @@ class Kills(Missed):
         worker.wait()
         return peak
 
-    def test_a_replay_has_flat_memory_survives_kills_and_lets_live_events_go_first(self) -> None:
+    def test_a_replay_has_flat_memory_and_survives_kills(self) -> None:
         self.sql.run(f"""SET postrider.ordering = off;
             INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload, routed_at)
             SELECT 'k', n % {self.AGGREGATES}, 'a.b', n, now() - interval '1 hour'
             FROM generate_series(0, {self.EVENTS - 1}) AS n ORDER BY n; ANALYZE""")
         os.environ["MALLOC_ARENA_MAX"] = "1"  # Each thread's heap keeps a batch, which would look like growth.
-        batch, peaks = min(self.RATE // 10, 1000), []
+        peaks = []
         worker = self.start_worker()
-        self.cli("queue", "pause", "default")
-        self.assertEqual(self.replay("search", "--yes", "--rate", str(self.RATE))["total"], self.EVENTS)
-
-        # The replay waits for the workers, and a live job passes those that it has made.
-        self.await_made(batch)
-        self.sql.run("INSERT INTO outbox_events (type, payload) VALUES ('a.b', '-1')")
-        eventually(lambda: self.sql.count("outbox_deliveries WHERE priority = 0"), 0.05)
-        (renewed,), = self.sql.run("SELECT leased_until FROM outbox_replays")
-        eventually(lambda: self.sql.count(f"outbox_replays WHERE leased_until > '{renewed}'"), 0.05)
-        self.assertEqual(self.made(), batch)
-        self.cli("queue", "resume", "default")
-
+        self.assertEqual(self.replay("search", "--yes")["total"], self.EVENTS)
         for share in (0.2, 0.9):
-            self.await_made(int(share * self.EVENTS))
+            self.await_handled(int(share * self.EVENTS))
             peaks.append(self.kill(worker))
             worker = self.start_worker()
-        self.await_made(self.EVENTS)
+        self.await_handled(self.EVENTS)
         self.cli("replay", "show", "1", "--wait")
         self.await_all_jobs()
 
-        handled = list(dict.fromkeys(map(int, (self.folder / "handled.txt").read_text().split())))
-        self.assertLess(handled.index(-1), 32)
-        handled.remove(-1)
+        handled = self.handled()
         self.assertEqual(sorted(handled, key=lambda n: n % self.AGGREGATES),
                          sorted(range(self.EVENTS), key=lambda n: n % self.AGGREGATES))
-        self.assertEqual([self.made(), self.sql.count("outbox_deliveries")], [self.EVENTS, self.EVENTS + 1])
+        self.assertEqual(self.sql.count("outbox_deliveries"), self.EVENTS)
         print(f"Peak memory of the killed workers, in KiB: {peaks}")
         self.assertLess(peaks[1], peaks[0] + 8 * 1024)
 
@@ -236,15 +303,17 @@ class OnPostgresKills(Kills, administered.OnPostgres):
 
 
 class OnPostgresMillion(Kills, administered.OnPostgres):
-    EVENTS, RATE = 1_000_000, 1_000_000
+    EVENTS = 1_000_000
 
     def test_the_events_out_of_order_are_estimated_among_many_aggregates(self) -> None:
-        """The last 50,000 events are not routed, and so come before the replayed ones of their aggregates."""
+        """The last 50,000 events have jobs, and so come before the replayed ones of their aggregates."""
         self.register({"search": ALL})
         self.sql.run("""SET postrider.ordering = off;
             INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload, routed_at)
             SELECT 'k', n % 250000, 'a.b', n, CASE WHEN n < 250000 THEN now() - interval '1 hour' END
             FROM generate_series(0, 299999) AS n ORDER BY n; ANALYZE""")
+        self.start_worker()
+        self.await_handled(50_000)
         plan = self.replay("search", "--dry-run")
         self.assertEqual([plan["total"], plan["follow_newer_estimated"]], [250_000, True])
         self.assertAlmostEqual(plan["follow_newer"], 50_000, delta=2500)

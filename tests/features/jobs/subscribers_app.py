@@ -4,6 +4,7 @@ import json
 import os
 import sqlite3
 import sys
+import time
 import urllib.parse
 from pathlib import Path
 
@@ -31,6 +32,9 @@ def handler_of(account):
     def handle(job):
         if Path(f"{account}.refuses.{job.payload}").exists():
             raise postrider.Fail("refused")
+        while Path(f"{account}.blocks.{job.payload}").exists():
+            Path(f"{account}.blocked").touch()
+            time.sleep(0.05)
         book(job)
         if Path(f"{account}.unconfirmed").exists():  # It is as if the worker had died after the commit.
             raise postrider.Snooze(0.2)

@@ -50,8 +50,8 @@ WHERE d.id {in :id_list}
 ORDER BY d.event_seq DESC, d.route DESC;
 
 -- name: job_rerun_events
--- The events of finished jobs, oldest first, each with whether an open job has the unique key.
--- Primary keys; outbox_jobs_unique.
+-- The events that only carry finished jobs, oldest first, each with whether an open job has the
+-- unique key. Primary keys; outbox_jobs_unique.
 SELECT CAST(d.id AS CHAR(36)), d.job, d.unique_key,
   (
     SELECT count(*)
@@ -65,6 +65,29 @@ SELECT CAST(d.id AS CHAR(36)), d.job, d.unique_key,
 FROM {schema}{prefix}outbox_deliveries AS d {by_id}
   INNER JOIN {schema}{prefix}outbox_events AS e ON e.seq = d.event_seq
 WHERE d.id {in :id_list}
+  AND (d.route = '@enqueue' OR {first_job_id} = d.event_id)
+ORDER BY d.event_seq, d.route;
+
+-- name: job_rerun_routed
+-- The other finished jobs, which routes have made. The same indexes.
+SELECT CAST(d.id AS CHAR(36)), CAST({first_job_id} AS CHAR(36)), d.route, e.seq,
+  CAST(e.id AS CHAR(36)), e.aggregate_type, e.aggregate_id, e.type, e.headers,
+  CASE WHEN e.erased_at IS NULL THEN 0 ELSE 1 END,
+  (
+    SELECT count(*)
+    FROM {schema}{prefix}outbox_deliveries AS o
+    WHERE o.job = d.job
+      AND o.{open_unique_key} = d.unique_key
+      AND o.unique_key IS NOT NULL
+      AND o.status IN ('pending', 'dispatched')),
+  d.job, d.queue, d.transport, d.on_failed, d.retry_delays, d.on_worker_death, d.priority,
+  d.timeout_ms, d.timeout_limit_ms, d.max_deaths, d.serial_key, d.unique_key, d.fairness_key,
+  d.hooks, d.serial_limit
+FROM {schema}{prefix}outbox_deliveries AS d {by_id}
+  INNER JOIN {schema}{prefix}outbox_events AS e ON e.seq = d.event_seq
+WHERE d.id {in :id_list}
+  AND d.route <> '@enqueue'
+  AND {first_job_id} <> d.event_id
 ORDER BY d.event_seq, d.route;
 
 -- piece: rerun_pairs
