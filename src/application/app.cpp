@@ -40,13 +40,15 @@ app_parts::Effect as_handler(const State& state, HandlerInfo::Kind kind, app_par
 JobOutcome app_parts::apply_once(State& state, Attempt& attempt, const Event& event,
                                  const Effect& effect) {
   const auto store = state.store(attempt.store());
-  auto& connections = store->connections;
-  if (state.middleware.empty()) return connections.apply_job(effect, event, attempt);
+  const auto receipt = store->connections.prepare_job(event, attempt);
+  auto& transactions = store->job_transactions;
+  if (state.middleware.empty())
+    return transactions.apply_job(attempt.job(), effect, event, receipt);
   const auto apply = [&](void* handle, const Transaction& tx, const Event& /*same*/) {
     return call_through(state.middleware, {HandlerInfo::Kind::job, attempt.job(), event},
                         [&] { return effect.apply(handle, tx, event); });
   };
-  return connections.apply_job({effect.connector, apply}, event, attempt);
+  return transactions.apply_job(attempt.job(), {effect.connector, apply}, event, receipt);
 }
 
 AppOptions load_config(std::string file) {

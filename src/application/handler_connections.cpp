@@ -84,6 +84,11 @@ std::optional<bool> has_committed_later() {
   return watched != nullptr ? watched->has_committed_later() : std::nullopt;
 }
 
+bool has_deferred_violations() {
+  auto* const watched = dynamic_cast<WatchedConnection*>(OpenTransaction::current()->connection);
+  return watched != nullptr && watched->has_deferred_violations();
+}
+
 /// `released` is the result of releasing the guard. If the connection cannot tell, a handler that
 /// has returned is taken to have gone on writing, and one that has thrown to have stopped.
 Leftovers leftovers_after(const Transaction& tx, const Result<void>& released, bool has_returned) {
@@ -232,56 +237,116 @@ void HandlerConnections::transact_unguarded(const AppConnector& connector,
   run(Caller::handler, connector.connect, always, watched, is_lost);
 }
 
-JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event,
-                                     const std::optional<InboxMessage>& receipt) {
-  auto outcome = JobOutcome::done();
-  Leftovers leftovers;
+/// The way of one message through a transaction.
+struct HandlerConnections::Call {
+  Message message;
+  JobOutcome outcome = JobOutcome::done();
+  Leftovers leftovers = {};
   bool is_marked = false;
-  const auto is_new = [&](const Transaction& tx) {
-    if (dialect_ == SqlDialect::postgres)
-      return client::claim_and_guard(tx, {receipt ? &*receipt : nullptr, receipt ? 1U : 0U});
-    if (receipt && !claim(tx, *receipt)) return false;
-    is_marked = receipt && client::mark_unfinished(tx, *receipt);
+  bool is_undone = false;  ///< although it has succeeded
+
+  /// Returns false for a duplicate.
+  bool prepare(const Transaction& tx) {
+    const auto* const receipt = message.receipt;
+    if (tx.session().sql_dialect() == SqlDialect::postgres)
+      return client::claim_and_guard(tx, {receipt, receipt != nullptr ? 1U : 0U});
+    if (receipt != nullptr && !claim(tx, *receipt)) return false;
+    is_marked = receipt != nullptr && client::mark_unfinished(tx, *receipt);
     client::set_guard(tx);
     return true;
-  };
-  const auto work = [&](void* handle, const Transaction& tx) {
-    const auto handler = [&] { return effect.apply(handle, tx, event); };
+  }
+
+  /// Returns whether its work is to be committed.
+  bool run(void* handle, const Transaction& tx) {
+    const auto handler = [&] { return message.effect->apply(handle, tx, *message.event); };
     outcome = run_watched(tx, handler, leftovers);
     if (outcome.kind != JobOutcome::Kind::done) return false;
     end_guard(tx, leftovers);
-    if (is_marked) client::mark_finished(tx, *receipt);
+    if (is_marked) client::mark_finished(tx, *message.receipt);
+    return true;
+  }
+
+  /// Returns false if the transaction has ended. Only a commit can report a deferred foreign key,
+  /// so a handler that violates one has to run alone.
+  bool run_behind_savepoint(void* handle, const Transaction& tx) {
+    client::set_savepoint(tx);
+    bool has_succeeded = false;
+    try {
+      const TraceScope trace(message.event->headers, message.event->aggregate);
+      has_succeeded = prepare(tx) && run(handle, tx);
+    } catch (...) {
+      outcome = outcome_of_thrown(std::current_exception());
+    }
+    is_undone = has_succeeded && has_deferred_violations();
+    return client::end_savepoint(tx, has_succeeded && !is_undone).ok();
+  }
+};
+
+JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event,
+                                     const std::optional<InboxMessage>& receipt) {
+  const Message message{&effect, &event, receipt ? &*receipt : nullptr};
+  return std::move(apply_in_turn(message, {}).front().outcome);
+}
+
+std::vector<HandlerConnections::Answer> HandlerConnections::apply_in_turn(const Message& first,
+                                                                          const NextMessage& next) {
+  std::vector<Call> calls{{first}};
+  bool commits = false;
+  const auto is_new = [&](const Transaction& tx) { return calls.front().prepare(tx); };
+  const auto work = [&](void* handle, const Transaction& tx) {
+    const auto began = system_clock().steady();
+    if (!calls.front().run(handle, tx)) return false;
+    if (next && !has_deferred_violations()) {
+      while (const auto* const message = next(system_clock().steady() - began)) {
+        if (!calls.emplace_back(*message).run_behind_savepoint(handle, tx)) return false;
+      }
+    }
+    commits = true;
     return true;
   };
   bool is_lost = false;
   try {
-    run(Caller::handler, effect.connector.connect, is_new, work, is_lost);
+    run(Caller::handler, first.effect->connector.connect, is_new, work, is_lost);
   } catch (...) {
-    outcome = outcome_of_thrown(std::current_exception());
+    commits = false;
+    if (calls.size() == 1) calls.front().outcome = outcome_of_thrown(std::current_exception());
   }
-  if (leftovers.later_work) {
-    if (receipt) store_unfinished(*receipt);
-    return partly_committed();
+  if (calls.size() == 1) return {{conclude(calls.front(), is_lost)}};
+  if (calls.back().outcome.kind != JobOutcome::Kind::done)
+    calls.back().outcome = conclude(calls.back(), is_lost);
+  std::vector<Answer> answers;
+  for (auto& call : calls) {
+    const bool has_failed = call.outcome.kind != JobOutcome::Kind::done;
+    answers.push_back({std::move(call.outcome), has_failed || (commits && !call.is_undone)});
   }
-  if (was_handler_interrupted()) return outcome;
-  if (is_lost) {
-    outcome = JobOutcome::snooze(reconnect_delay);
-    outcome.code = job_code::database_failed;
-    outcome.detail = "the handler's connection to the database failed";
-  } else if (leftovers.earlier_work && receipt && is_stored(*receipt)) {
-    return partly_committed();
-  }
-  return outcome;
+  return answers;
 }
 
-JobOutcome HandlerConnections::apply_job(const Effect& effect, const Event& event,
-                                         Attempt& attempt) {
+JobOutcome HandlerConnections::conclude(const Call& call, bool is_lost) {
+  const auto* const receipt = call.message.receipt;
+  if (call.leftovers.later_work) {
+    if (receipt != nullptr) store_unfinished(*receipt);
+    return partly_committed();
+  }
+  if (was_handler_interrupted()) return call.outcome;
+  if (is_lost) {
+    auto outcome = JobOutcome::snooze(reconnect_delay);
+    outcome.code = job_code::database_failed;
+    outcome.detail = "the handler's connection to the database failed";
+    return outcome;
+  }
+  if (call.leftovers.earlier_work && receipt != nullptr && is_stored(*receipt))
+    return partly_committed();
+  return call.outcome;
+}
+
+InboxMessage HandlerConnections::prepare_job(const Event& event, Attempt& attempt) const {
   attempt.in_transaction_ = true;
   attempt.locks_database_ = dialect_ == SqlDialect::sqlite;
   auto receipt = client::receipt_of(attempt.job(), event);
   if (const auto own = subscriber_receipt(attempt.task_.job))
     receipt = {own->consumer, own->source, own->message_id, receipt.content_hash};
-  return apply(effect, event, receipt);
+  return receipt;
 }
 
 JobOutcome HandlerConnections::apply_together(std::span<const Message> messages) {

@@ -26,6 +26,12 @@ class HandlerConnections {
     const Event* event;
     const InboxMessage* receipt;
   };
+  struct Answer {
+    JobOutcome outcome;
+    bool is_final = true;  ///< Otherwise its work may be lost, and it has to run again alone.
+  };
+  /// Gets the time since the first handler began. Returns null to commit.
+  using NextMessage = std::function<const Message*(Instant::duration)>;
 
   /// If the session has many stores, it only holds the pool, and the dialect of the handlers.
   /// Ownership: borrows the session.
@@ -47,7 +53,11 @@ class HandlerConnections {
   /// `receipt` is empty for an effect that recognises duplicates by itself.
   [[nodiscard]] JobOutcome apply(const Effect& effect, const Event& event,
                                  const std::optional<InboxMessage>& receipt = {});
-  [[nodiscard]] JobOutcome apply_job(const Effect& effect, const Event& event, Attempt& attempt);
+  /// Tells the attempt that it runs in a transaction, and returns its receipt.
+  [[nodiscard]] InboxMessage prepare_job(const Event& event, Attempt& attempt) const;
+  /// Like `apply`. If `first` succeeds, further messages run in its transaction, each behind a
+  /// savepoint. Returns an answer for each. Requires for `next`: SQLite's own connector.
+  [[nodiscard]] std::vector<Answer> apply_in_turn(const Message& first, const NextMessage& next);
   /// Commits all messages or none, and throws nothing. A failure may be that of any of them.
   /// Requires: they have one connector, and the database is PostgreSQL.
   [[nodiscard]] JobOutcome apply_together(std::span<const Message> messages);
@@ -62,11 +72,14 @@ class HandlerConnections {
   /// Only the application can use a commit ticket, or needs a transaction without a snapshot.
   enum class Caller : bool { application, handler };
 
+  struct Call;
   struct SetUp {
     AppConnector connector;
     AppConnection::Work work;
   };
 
+  /// Returns the outcome of the last handler of a transaction, which may have ended it.
+  [[nodiscard]] JobOutcome conclude(const Call& call, bool is_lost);
   [[nodiscard]] bool is_stored(const InboxMessage& receipt);
   /// Keeps the handler from running again until an operator has deleted this receipt.
   void store_unfinished(InboxMessage receipt);

@@ -19,6 +19,8 @@ class WatchedConnection : public AppConnection {
   /// Whether a later statement may have been committed. It is empty if that cannot be known.
   /// Requires: the work of `transact` calls it. The answer counts if that transaction has ended.
   [[nodiscard]] virtual std::optional<bool> has_committed_later() = 0;
+  /// Whether a commit would fail now because of a deferred foreign key, as far as it can tell.
+  [[nodiscard]] virtual bool has_deferred_violations() { return false; }
 };
 
 /// A connection on which `store::Session::send_together` saves round trips.

@@ -214,6 +214,7 @@ JobRunnerFactory app_runner(State& state, Watchdog& watchdog, const WorkerOption
     }
   };
   PooledJobs pooled{state.transactional_jobs, max_transactions, reserve};
+  pooled.take_turns = !state.stores && state.connections.dialect() == SqlDialect::sqlite;
   if (!state.subscriptions.empty())
     pooled.names.insert({state.subscriptions.message_job(), state.subscriptions.saga_job()});
   return [&pool, &watchdog, options, pooled, handlers = state.all_handlers()](

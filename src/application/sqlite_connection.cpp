@@ -48,6 +48,12 @@ class SqliteAppConnection final : public WatchedConnection {
     transact_natively<SqliteTransaction>(handle_.get(), names_, work);
   }
   std::optional<bool> has_committed_later() override { return false; }
+  bool has_deferred_violations() override {
+    int current = 0;
+    int highest = 0;
+    sqlite3_db_status(handle_.get(), SQLITE_DBSTATUS_DEFERRED_FKS, &current, &highest, 0);
+    return current != 0;
+  }
 
   // There is no socket to close, and a handler that is outside of SQLite would keep the write lock.
   void cancel_query() override {

@@ -72,7 +72,8 @@ class State {
   const bool is_named_in_code;
   runtime::Session session;
   HandlerConnections connections{session};
-  Subscriptions subscriptions{connections, session};
+  SharedTransactions job_transactions{connections};
+  Subscriptions subscriptions{connections, job_transactions, session};
   Handlers handlers;
   std::set<std::string> queues;
   std::set<std::string> transactional_jobs;

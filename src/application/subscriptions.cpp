@@ -35,8 +35,10 @@ std::set<std::string> types_in(const std::map<std::string, Effect>& effects) {
 
 }  // namespace
 
-Subscriptions::Subscriptions(HandlerConnections& connections, const runtime::Session& session)
+Subscriptions::Subscriptions(HandlerConnections& connections, SharedTransactions& of_jobs,
+                             const runtime::Session& session)
     : connections_(connections),
+      of_jobs_(of_jobs),
       session_(session),
       settings_(session.settings().receive),
       name_(app_name(settings_.consumer)) {
@@ -92,13 +94,14 @@ JobOutcome Subscriptions::run_message(const Event& event) const {
   const auto* const effect = message_handler(event.type);
   if (effect == nullptr) return runtime::without_handler(session_, message_job(), event.type);
   const auto consumer = name() == unnamed_app ? message_job() : settings_.consumer;
-  return connections_.apply(*effect, event, client::receipt_of(consumer, event, settings_.source));
+  return of_jobs_.apply_job(event.type, *effect, event,
+                            client::receipt_of(consumer, event, settings_.source));
 }
 
 JobOutcome Subscriptions::run_saga(const Event& event) const {
   const auto* const effect = saga_handler(event.type);
   return effect == nullptr ? runtime::without_handler(session_, saga_job(), event.type)
-                           : connections_.apply(*effect, event);
+                           : of_jobs_.apply_job(event.type, *effect, event);
 }
 
 // The receipt ends all attempts, so the sagas come first. They recognise a repetition themselves.

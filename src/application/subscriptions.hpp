@@ -22,8 +22,9 @@ inline constexpr const char* unnamed_app = "app";
 /// Thread safety: the const functions from any thread, after the last change.
 class Subscriptions {
  public:
-  /// Ownership: borrows both.
-  Subscriptions(HandlerConnections& connections, const runtime::Session& session);
+  /// Ownership: borrows all three.
+  Subscriptions(HandlerConnections& connections, SharedTransactions& of_jobs,
+                const runtime::Session& session);
   /// Takes the handlers of an app for one of its stores.
   void copy_handlers(const Subscriptions& all);
 
@@ -64,6 +65,7 @@ class Subscriptions {
   [[nodiscard]] const Effect* saga_handler(const std::string& type) const;
 
   HandlerConnections& connections_;
+  SharedTransactions& of_jobs_;
   const runtime::Session& session_;
   const config::ReceiveSettings settings_;
   const std::string name_;

@@ -70,6 +70,15 @@ Result<void> release_guard_at_end(const Transaction& tx) {
   return {};
 }
 
+void set_savepoint(const Transaction& tx) {
+  statement(tx.session(), "savepoint_set").run().value();
+}
+
+Result<void> end_savepoint(const Transaction& tx, bool keeps) {
+  if (!keeps) POSTRIDER_TRY(statement(tx.session(), "savepoint_roll_back").run());
+  return statement(tx.session(), "savepoint_release").run();
+}
+
 Result<void> guard_result(store::Query& query) {
   auto released = query.run();
   if (released) return released;

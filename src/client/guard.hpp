@@ -20,6 +20,11 @@ void check_guard(const Transaction& tx);
 /// throws the commit's error.
 [[nodiscard]] Result<void> release_guard_at_end(const Transaction& tx);
 
+/// Begins the part of one handler in a transaction that several share.
+void set_savepoint(const Transaction& tx);
+/// Keeps or undoes that part. After an error, the transaction must be rolled back.
+[[nodiscard]] Result<void> end_savepoint(const Transaction& tx, bool keeps);
+
 /// Reads the answer to a statement that needs the guard. Errors: as of `release_guard`.
 [[nodiscard]] Result<void> guard_result(store::Query& query);
 

@@ -86,6 +86,18 @@ SAVEPOINT postrider_handler;
 -- Fails in any later transaction.
 RELEASE SAVEPOINT postrider_handler;
 
+-- name: savepoint_set
+-- Encloses one of the handlers that share a transaction, with its receipt.
+SAVEPOINT postrider_shared;
+
+-- name: savepoint_roll_back
+-- Fails in any later transaction.
+ROLLBACK TO SAVEPOINT postrider_shared;
+
+-- name: savepoint_release
+-- Fails in any later transaction.
+RELEASE SAVEPOINT postrider_shared;
+
 -- name: guard_set_postgres
 -- A held cursor's query runs at the commit. This one fails, so the transaction rolls back instead.
 DECLARE postrider_handler CURSOR WITH HOLD FOR

@@ -13,7 +13,6 @@
 #include <postrider/runner/thread.hpp>
 
 #include "base/assert.hpp"
-#include "runner/thread/handler_scope.hpp"
 
 namespace postrider {
 namespace {
@@ -88,6 +87,39 @@ struct ThreadRunner::Running {
   bool is_reserving = false;
 };
 
+class ThreadRunner::Turn final : public HandlerTurn {
+ public:
+  Turn(ThreadRunner& runner, Running& running) : runner_(runner), running_(running) {}
+
+  void wait() override {
+    if (!set_reserving(true)) pause();
+  }
+  bool begin() override {
+    if (set_reserving(false) && running_.stop.stop_requested()) {
+      set_reserving(true);
+      return false;
+    }
+    report(true);
+    return true;
+  }
+  void pause() override { report(false); }
+
+  /// Returns whether it was set before.
+  bool set_reserving(bool is_reserving) {
+    const MutexLock lock(runner_.mutex_);
+    return std::exchange(running_.is_reserving, is_reserving);
+  }
+
+ private:
+  void report(bool has_started) {
+    if (runner_.reports_starts_)
+      runner_.desk_.note_starts({{running_.task.dispatch_id, has_started}});
+  }
+
+  ThreadRunner& runner_;
+  Running& running_;
+};
+
 ThreadRunner::ThreadRunner(Handlers handlers, std::size_t threads, AttemptDesk& desk,
                            PooledJobs pooled)
     : handlers_(std::move(handlers)),
@@ -122,7 +154,7 @@ Result<void> ThreadRunner::check_job(std::string_view job) const {
 
 void ThreadRunner::start(Task task) {
   const auto dispatch = task.dispatch_id;
-  const bool needs_connection = pooled_.names.contains(task.job.job);
+  const bool needs_connection = !pooled_.take_turns && pooled_.names.contains(task.job.job);
   const MutexLock lock(mutex_);
   POSTRIDER_ASSERT(!closing_ && running_.size() < slots_);
   const auto [place, is_new] =
@@ -236,7 +268,7 @@ void ThreadRunner::run() {
   while (const auto running = next()) {
     HandlerScope scope(running->stop.get_token(), running->attempt.store());
     if (pooled_.reserve && pooled_.names.contains(running->task.job.job)) {
-      end(running->task.dispatch_id, run_pooled(*running));
+      end(running->task.dispatch_id, run_pooled(*running, scope));
       continue;
     }
     if (reports_starts_) desk_.note_starts({{running->task.dispatch_id, true}});
@@ -247,19 +279,16 @@ void ThreadRunner::run() {
   }
 }
 
-JobOutcome ThreadRunner::run_pooled(Running& running) {
-  const auto dispatch = running.task.dispatch_id;
-  const auto set_reserving = [&](bool is_reserving) {
-    const MutexLock lock(mutex_);
-    return std::exchange(running.is_reserving, is_reserving);
-  };
-  const auto connection = pooled_.reserve([&] {
-    set_reserving(true);
-    if (reports_starts_) desk_.note_starts({{dispatch, false}});
-  });
-  if (set_reserving(false) && (!connection || running.stop.stop_requested()))
-    return not_started_outcome();
-  if (reports_starts_) desk_.note_starts({{dispatch, true}});
+JobOutcome ThreadRunner::run_pooled(Running& running, HandlerScope& scope) {
+  Turn turn(*this, running);
+  if (pooled_.take_turns) {
+    scope.turn = &turn;
+    auto outcome = handlers_.run(running.task, running.attempt);
+    scope.turn = nullptr;
+    return turn.set_reserving(false) ? not_started_outcome() : outcome;
+  }
+  const auto connection = pooled_.reserve([&turn] { turn.wait(); });
+  if (!connection || !turn.begin()) return not_started_outcome();
   return handlers_.run(running.task, running.attempt);
 }
 

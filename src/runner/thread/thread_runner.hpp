@@ -17,6 +17,7 @@
 
 #include "base/bounded_queue.hpp"
 #include "base/mutex.hpp"
+#include "runner/thread/handler_scope.hpp"
 
 namespace postrider {
 
@@ -27,6 +28,8 @@ struct PooledJobs {
   /// Other jobs may hold connections for a while too. This waits for one on the handler's thread,
   /// and calls its argument before it does. It returns nothing if the job was asked to stop.
   std::function<std::shared_ptr<void>(const std::function<void()>&)> reserve = {};
+  /// The jobs start without a connection, and wait for it with the turn of their `HandlerScope`.
+  bool take_turns = false;
 };
 
 /// A pool of threads, each of which runs one attempt after the other. It grows on demand.
@@ -52,6 +55,7 @@ class ThreadRunner final : public JobRunner {
 
  private:
   class Link;
+  class Turn;
   struct Running;
 
   void run();
@@ -60,12 +64,13 @@ class ThreadRunner final : public JobRunner {
   [[nodiscard]] bool is_stuck(const WorkerOptions& options);
   void end(DispatchId dispatch, JobOutcome outcome);
   void rouse() POSTRIDER_REQUIRES(mutex_);
-  [[nodiscard]] JobOutcome run_pooled(Running& running);
+  [[nodiscard]] JobOutcome run_pooled(Running& running, HandlerScope& scope);
 
   const Handlers handlers_;
   const std::size_t slots_;
   const PooledJobs pooled_;
-  const bool reports_starts_ = !pooled_.names.empty() && pooled_.connections < slots_;
+  const bool reports_starts_ =
+      !pooled_.names.empty() && (pooled_.take_turns || pooled_.connections < slots_);
   AttemptDesk& desk_;
   const std::shared_ptr<Link> link_;
   Mutex mutex_;

@@ -10,7 +10,7 @@ target_link_options(app_domain_library PRIVATE LINKER:--exclude-libs,ALL)
 
 postrider_test(app_test
   ONE_PROCESS ON
-  SOURCES app_test.cpp habits_test.cpp service_test.cpp
+  SOURCES app_test.cpp habits_test.cpp service_test.cpp shared_commit_test.cpp
   DEPENDS app base test_servers)
 target_link_libraries(app_test PRIVATE app_domain_library postrider_dep_fmt postrider_dep_sqlite3)
 if(TARGET postrider_test_postgres_database AND TARGET postrider_dep_pqxx)
