@@ -139,7 +139,7 @@ foreach(cell python:mariadb typescript:mariadb go:mariadb cpp:mariadb java:sprin
   endif()
 endforeach()
 client_test(error_codes_are_current "" "" "${PROJECT_SOURCE_DIR}/scripts/generate-error-codes" --check)
-client_test(python.api "" "" -m unittest -v python_api_test python_values_test)
+client_test(python.api "" "" -m unittest -v python_api_test python_values_test python_connections_test)
 client_test(python.more_values "" "VALUE_SEEDS=20000" PART clients -m unittest python_values_test.Property)
 client_tests(group_commit python ON postgres RUN group_commit_test.Postgres)
 client_tests(group_commit python ON mysql mariadb:mariadb RUN group_commit_test.Mysql)

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
 
 from ._errors import Duration, Error, milliseconds
 from ._event import UNSET_HEADER, Event, content_hash
+from ._kept_connections import KeptConnections
 from ._progress import HeldProgress
 from ._statements import Receipt
 from ._stores import Scope, Store
@@ -62,6 +63,8 @@ class Attempt(Event, Generic[AttemptPayload]):
     _joins_transaction = False
     """True in a test, where `inbox` may use a transaction that is already open."""
     _test_connection: object = None
+    _connections: KeptConnections | None = None
+    """Those of the worker. A test has none."""
     _inbox_result: object = None
     _was_skipped = False
     """True if `inbox` has found the receipt of an earlier attempt, whose result is lost."""

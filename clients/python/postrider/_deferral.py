@@ -4,12 +4,14 @@ While the handler runs, `commit` sets a savepoint, `rollback` returns to it, and
 """
 
 import functools
+import weakref
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, asynccontextmanager, contextmanager, nullcontext, suppress
 from typing import Any
 
 from ._endings import judged
 from ._errors import TransactionEnded, hook_failed
+from ._kept_connections import forbid_reuse
 from ._merging import PSYCOPG_IDLE
 
 SAVEPOINT = "postrider_commit"
@@ -269,6 +271,8 @@ def watching_cursor() -> type:
 
         def execute(self, sql: str, parameters: Any = (), /) -> Any:
             was_open = self.connection.in_transaction
+            if "pragma" in str(sql).lower():
+                forbid_reuse(self.connection)
             try:
                 return super().execute(sql, parameters)
             finally:
@@ -278,18 +282,43 @@ def watching_cursor() -> type:
     return Cursor
 
 
+RENEWED_ATTRIBUTES = frozenset({"row_factory", "text_factory"})
+"""A kept connection gets these from the new one."""
+HARMLESS_ATTRIBUTES = RENEWED_ATTRIBUTES | {"executemany", "in_transaction", "isolation_level", "total_changes"}
+
+
 class SqliteProxy(Proxy):
+    """It also keeps later jobs from a connection on which the handler may have left something."""
+
     def __init__(self, connection: Any, methods: dict[str, Callable[..., None]]) -> None:
         super().__init__(connection, methods)
-        vars(self)["_changes_at_ends"] = []
+        vars(self).update(_changes_at_ends=[], _cursors=weakref.WeakSet())
         if type(connection).__module__ == "sqlite3":  # A subclass may have cursors of its own.
             vars(self).update(cursor=self._cursor, execute=lambda *given: self._cursor().execute(*given))
 
+    def __getattr__(self, name: str) -> Any:
+        value = super().__getattr__(name)
+        if name not in HARMLESS_ATTRIBUTES:
+            forbid_reuse(self._connection)
+        return value
+
+    def __setattr__(self, name: str, value: object) -> None:
+        if name not in RENEWED_ATTRIBUTES:
+            forbid_reuse(self._connection)
+        super().__setattr__(name, value)
+
+    def _check_cursors(self) -> None:
+        """A cursor that outlives the handler may hold a snapshot, from which no later transaction could write."""
+        if self._cursors:
+            forbid_reuse(self._connection)
+
     def _cursor(self, factory: type | None = None) -> Any:
         if factory is not None:
+            forbid_reuse(self._connection)
             return self._connection.cursor(factory)
         cursor = self._connection.cursor(watching_cursor())
         cursor.changes_at_ends = self._changes_at_ends
+        self._cursors.add(cursor)
         return cursor
 
     def _wrote_late(self) -> bool | None:

@@ -231,6 +231,7 @@ class Sqlite(Driver):
             proxy = SqliteProxy(self.connection, methods)
             with judged(proxy._wrote_late):
                 yield proxy
+            proxy._check_cursors()
 
 
 class PyMysql(Driver):

@@ -18,6 +18,7 @@ from ._attempt import Attempt, Frame, Handler
 from ._calls import DONE, FOR_A_NEWER_WORKER, RECEIPT_WRITTEN, Threads, call_async, call_sync, is_async, log, result_of
 from ._errors import Duration, Fail, NotStarted, milliseconds
 from ._event import current_event
+from ._kept_connections import KeptConnections
 from ._process import StopRequests, end_process, flush_output
 from ._program import Child
 from ._starts import Starts
@@ -50,6 +51,7 @@ class Session:
         self.cancellations = StopRequests()
         self.missing: set[str] = set()
         self.lines: dict[object, object] = {}
+        self.connections = KeptConnections()
         self.stores: str | None = None
         self.starts = Starts(self.send)
         self.turn_began, self.next_turn = time.monotonic(), asyncio.Lock()
@@ -76,6 +78,7 @@ class Session:
                 if not state.done():
                     state.set_result({})
             self.threads.close()
+            self.connections.close()
             self.pipes.close()
         give_up_at = self.loop.time() + CANCEL_SECONDS
         while self.running and self.loop.time() < give_up_at:
@@ -118,7 +121,7 @@ class Session:
             self.report_missing(run)
             return
         busy_threads = len(self.running) - len(self.tasks)
-        self.running[attempt_id] = attempt
+        self.running[attempt_id], attempt._connections = attempt, self.connections
         self.watch_idleness()
         context = contextvars.copy_context()
         context.run(current_event.set, attempt)

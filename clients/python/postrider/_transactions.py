@@ -91,6 +91,8 @@ def in_transaction(tables: Tables, connect: Callable[[], Any], run: Callable[...
                 stack.enter_context(slot(slots, attempt))
             if manager is None:
                 manager = connection_for(attempt, own_connect, SYNC)
+                if attempt._connections:
+                    manager = stack.enter_context(attempt._connections.instead_of(manager, connect))
             tx = stack.enter_context(unsuppressed(manager))
             driver = adapt(SYNC, tx, own_tables)
             if is_async and not isinstance(driver, Django):
