@@ -16,12 +16,20 @@ constexpr milliseconds commit_delay{25};
 constexpr milliseconds position_interval{1000};
 /// After this time it no longer waits for other calls.
 constexpr milliseconds max_position_interval{2000};
+/// The last event of a commit may exceed this by its own rows.
+constexpr std::size_t max_new_rows = 4000;
 
 }  // namespace
+
+// A draft that will never be committed is dropped, and must not hold up the end of the pass.
+bool Commits::is_full() const {
+  return next_.deliveries.size() >= max_new_rows && !(pass_.has_failed() && trouble_.given_up());
+}
 
 // In a loop, events that were only parked do not count, or storing one route's backlog would stop
 // the others.
 bool Commits::is_backed_up() const {
+  if (is_full()) return true;
   const auto limit = 2 * pass_.options().batch;
   if (size() < limit) return false;
   return !pass_.is_loop() || next_.count_sent() + (open_ ? open_->count_sent() : 0) >= limit;

@@ -30,6 +30,9 @@ class Commits {
   [[nodiscard]] const SettleDraft& next() const { return next_; }
   /// Tells whether the store has been given a commit that is not answered, or has to be repeated.
   [[nodiscard]] bool is_open() const { return open_.has_value(); }
+  /// Tells whether the next commit has so many rows that further events have to wait for a later
+  /// one. It holds locks while it inserts them, on SQLite that of all writers.
+  [[nodiscard]] bool is_full() const;
   [[nodiscard]] const SettleTrouble& trouble() const { return trouble_; }
 
   // These look at both commits.

@@ -265,7 +265,9 @@ void DeliveryResults::update_row(ItemId id, DeliveryUpdate update, bool blocks) 
 
 // This is a loop and no recursion, as a lane of a thousand events may become rows one by one.
 void DeliveryResults::collect() {
-  while (auto* const entry = events_.next_decided()) {
+  while (!commits_.is_full()) {
+    auto* const entry = events_.next_decided();
+    if (entry == nullptr) return;
     events_.move_into(commits_.next(), *entry);
     for (const auto head : entry->lane_heads) {
       const auto& item = deliveries_.at(head);

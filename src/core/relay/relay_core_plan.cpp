@@ -185,6 +185,7 @@ bool RelayCore::commit_is_due() const {
   const auto& next = commits_.next();
   if (next.empty()) return false;
   if (!next.suspicions.empty() || next.size() >= pass_.options().batch) return true;
+  if (commits_.is_full()) return true;
   if (commits_.due_at().value_or(Instant::max()) <= pass_.now()) return true;
   // After a crash, the next message leaves only when everything before it is committed.
   if (leases_.crashes().alone() && in_flight_.empty()) return true;

@@ -153,6 +153,31 @@ TEST(JobRoute, Hooks_go_with_the_job_until_too_many_stand_in_a_row) {
   EXPECT_FALSE(JobRoute(shipping()).drops_hooks(event)) << "there are none";
 }
 
+TEST(RelayCoreJobs, A_commit_is_bounded_by_its_rows_and_keeps_the_order_of_events) {
+  constexpr std::size_t events = 400;
+  std::vector<Route> routes;
+  while (routes.size() < 30)
+    routes.push_back(shipping("ship" + std::to_string(routes.size())));
+  Script script(routes);
+  script.begin();
+  std::vector<std::int64_t> seqs;
+  while (seqs.size() < events)
+    seqs.push_back(std::ssize(seqs) + 1);
+  (void)script.take<action::Claim>();
+  script.give(Script::claimed(seqs));
+
+  std::vector<std::int64_t> routed;
+  while (routed.size() < events && !HasFailure()) {
+    const auto settle = next_settle(script);
+    EXPECT_LE(settle.deliveries.size(), 5000U);
+    EXPECT_EQ(settle.deliveries.size(), settle.routed.size() * routes.size());
+    for (const auto& event : settle.routed)
+      routed.push_back(event.seq.value());
+    script.give(input::Settled{});
+  }
+  EXPECT_EQ(routed, seqs);
+}
+
 TEST(RelayCoreJobs, Of_a_job_whose_hooks_are_dropped_a_warning_tells_once_it_is_stored) {
   auto route = shipping();
   route.job->hooks.failed_event = "shipping.failed";
