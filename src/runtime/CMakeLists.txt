@@ -19,6 +19,7 @@ postrider_embed_sql(tables
     receiver/receiver_reports.sql
     replay/replay.sql
     retention/archive.sql
+    retention/purger.sql
     routes/backfills.sql
     routes/backlogs.sql
     routes/registry.sql

@@ -61,7 +61,9 @@ std::optional<Notice> PurgePlan::on_slice(const PurgeSlice& slice, Instant now) 
   if (slice.more) {
     if (kind.kept == Kept::events) {
       if (std::exchange(position_, kind.after) < kind.after) passed_ += stayed_at_position_;
-      stayed_at_position_ = static_cast<std::int64_t>(kind.rows) - slice.rows;
+      // A slice ends early if its events have many deliveries.
+      const auto reach = slice.last.value() - kind.after.value();
+      stayed_at_position_ = std::min(static_cast<std::int64_t>(kind.rows), reach) - slice.rows;
     }
     kind.after = slice.last;
     kind.rows = next_slice_rows(kind.rows, slice, now - *asked_at_);

@@ -1,9 +1,12 @@
+#include <algorithm>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <set>
 #include <utility>
 
 #include <filesystem>
+#include "base/try.hpp"
 #include "core/housekeeping/purge_plan.hpp"
 #include "observe/service_failures.hpp"
 #include "runtime/excerpts/excerpts.hpp"
@@ -41,6 +44,47 @@ class ReportingPurger final : public Purger {
   std::set<Kept> failing_;
 };
 
+/// Shortens a slice of events, so that its transaction is bounded by their deliveries too.
+class RowBoundedPurger final : public Purger {
+ public:
+  RowBoundedPurger(std::unique_ptr<Purger> inner, const Session& session)
+      : inner_(std::move(inner)), session_(session) {}
+
+  Result<PurgeSlice> purge(const PurgeRequest& request, const std::optional<Operator>& who,
+                           Deadline deadline) override {
+    auto bounded = request;
+    if (request.kept == Kept::events && !request.dry_run && check(request))
+      bounded.rows = static_cast<std::size_t>(POSTRIDER_TRY(events_that_fit(request, deadline)));
+    return inner_->purge(bounded, who, deadline);
+  }
+
+ private:
+  static constexpr std::int64_t max_rows = 5000;
+
+  /// An event is deleted with all its deliveries, so one always fits.
+  Result<std::int64_t> events_that_fit(const PurgeRequest& request, Deadline deadline) const {
+    Tables tables(session_.backend().database(), deadline.remaining());
+    const auto after = request.after.value();
+    const auto wanted = static_cast<std::int64_t>(request.rows);
+    const auto found = POSTRIDER_TRY(tables.select<std::int64_t, std::int64_t>(
+        "purge_deliveries_of_slice",
+        {{":after", after}, {":events", wanted}, {":rows", max_rows}}));
+    const auto [deliveries, last] = found.at(0);
+    if (wanted + deliveries <= max_rows) return wanted;
+    auto events = wanted;
+    if (deliveries == max_rows) {
+      const auto before = POSTRIDER_TRY(
+          tables.first<std::int64_t>("purge_events_before", {{":after", after}, {":last", last}}));
+      events = before.value_or(0);
+    }
+    // If the deliveries are spread evenly, this leaves room for the events' own rows.
+    return std::max<std::int64_t>(events * max_rows / (events + deliveries), 1);
+  }
+
+  const std::unique_ptr<Purger> inner_;
+  const Session& session_;
+};
+
 std::unique_ptr<Purger> unguarded_purger_of(const Session& session) {
   const auto& backend = session.backend();
   const std::filesystem::path path = session.settings().archive_file;
@@ -56,7 +100,9 @@ std::unique_ptr<Purger> unguarded_purger_of(const Session& session) {
 }  // namespace
 
 std::unique_ptr<Purger> purger_of(const Session& session, integrity::OnKept on_kept) {
-  return integrity::keeping_evidence(unguarded_purger_of(session), session, std::move(on_kept));
+  return std::make_unique<RowBoundedPurger>(
+      integrity::keeping_evidence(unguarded_purger_of(session), session, std::move(on_kept)),
+      session);
 }
 
 std::unique_ptr<Purger> purger_of(const Session& session, observe::Log& log) {

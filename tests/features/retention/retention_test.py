@@ -82,6 +82,29 @@ class Retention:
         self.start("relay", "--loop").await_record("rows_purged")
         self.assertEqual((self.with_content(), len(self.lines_of("archive/events.jsonl"))), ([], 4))
 
+    def test_a_slice_of_the_purge_is_bounded_by_the_deliveries_of_its_events_too(self):
+        for _ in range(20):
+            self.emit()
+        self.cli("relay")
+        is_sqlite = isinstance(self, OnSqlite)
+        numbers = " UNION ALL ".join(f"SELECT {n} AS n" for n in range(10, 30))
+        slot = "" if is_sqlite else ", slot"
+        name = "a.n || '-' || b.n" if is_sqlite else "concat(a.n, '-', b.n)"
+        digits = "e.seq * 10000 + a.n * 100 + b.n + 100000000000"
+        prefix = "'00000000-0000-7000-8000-'"
+        uuid = f"{prefix} || ({digits})" if is_sqlite else f"concat({prefix}, {digits})"
+        uuid = f"CAST({uuid} AS uuid)" if isinstance(self, servers.Postgres) else uuid
+        self.sql(f"""INSERT INTO outbox_deliveries (id, event_seq, event_id, route, status, retry_delays, timeout_ms,
+                       on_failed, available_at, finished_at{slot})
+                     SELECT {uuid}, e.seq, e.id, {name}, 'completed', '[]', 0, 'halt', e.created_at, e.created_at{slot}
+                     FROM outbox_events AS e, ({numbers}) AS a, ({numbers}) AS b""")
+        eventually(lambda: "20 events would" in self.cli(*PURGE, "--dry-run"), interval=0.5)
+
+        self.assertIn("20 events deleted", self.cli(*PURGE))
+
+        audit = self.sql("SELECT detail FROM postrider_audit WHERE action = 'purge'")
+        self.assertLessEqual(max(int(detail.split()[0]) for detail, in audit) * 401, 5000)
+
     def test_S28_a_seal_shows_audit_records_that_the_owner_removed_or_replaced(self):
         for verb in ("pause", "resume", "pause"):
             self.cli("route", verb, "orders")

@@ -135,6 +135,16 @@ TEST_F(PurgePlanTest, A_sweep_begins_at_the_start_if_few_events_stay_or_the_rete
   }
 }
 
+TEST_F(PurgePlanTest, The_rest_of_a_slice_that_has_ended_early_does_not_count_as_staying) {
+  PurgePlan plan({std::chrono::hours(24), off, off, off});
+  for (std::int64_t slice = 1; slice <= 200; ++slice) {
+    (void)plan.ask(now());
+    (void)plan.on_slice({100, Seq(100 * slice), slice < 200}, now());
+  }
+  pass(plan, PurgePlan::sweep_interval);
+  EXPECT_EQ(due(plan).after, Seq(0));
+}
+
 TEST_F(PurgePlanTest, A_pause_is_a_quarter_of_its_slice_within_bounds) {
   PurgePlan plan(events_only);
   for (const auto& [took, pause] : {std::pair{0, 2}, {48, 12}, {5000, 100}}) {
