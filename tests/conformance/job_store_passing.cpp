@@ -89,6 +89,21 @@ TEST_P(JobStoreConformance, Many_halted_keys_delay_no_other) {
   }
 }
 
+TEST_P(JobStoreConformance, A_late_job_is_found_behind_a_halted_backlog_that_has_rested) {
+  (void)plant_many(90, halting("order-1"));
+  record(failed(take_one()));
+  for (int second = 0; second < 6; ++second) {
+    clock_.advance(std::chrono::seconds(1));
+    ASSERT_THAT(take(2).tasks, IsEmpty());
+  }
+
+  clock_.advance(-std::chrono::seconds(2));
+  const auto late = plant();
+  clock_.advance(std::chrono::seconds(3));
+
+  EXPECT_THAT(ids_of(take(2)), ElementsAre(late));
+}
+
 TEST_P(JobStoreConformance, The_job_of_a_delayed_event_takes_its_place_when_it_is_due) {
   using std::chrono::hours;
   const auto reminder = plant_delayed_event(hours(1), serial("order-1"));

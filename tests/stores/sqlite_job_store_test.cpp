@@ -638,6 +638,57 @@ TEST(SqliteJobs, A_take_reads_a_backlog_of_one_key_only_from_time_to_time) {
   EXPECT_THAT(file.take().tasks, SizeIs(1));
 }
 
+/// Moves the clock by a second before each take. Returns how many seconds pass without a job.
+int seconds_until_taken(JobFile& file, int at_most) {
+  for (int passed = 0; passed < at_most; ++passed) {
+    file.clock().advance(seconds(1));
+    if (!file.take().tasks.empty()) return passed;
+  }
+  return at_most;
+}
+
+TEST(SqliteJobs, An_old_backlog_that_does_not_change_is_seldom_read_but_its_young_end_is) {
+  JobFile file;
+  file.plant(500, "serial_key, serial_limit", "'customer-1', 1");
+  RawConnection raw(file.database().path());
+  raw.must(
+      "UPDATE outbox_deliveries SET status = 'failed', on_failed = 'halt', failure_code = 'x', "
+      "finished_at = available_at WHERE event_seq = 1");
+  file.clock().advance(hours(1));
+  ASSERT_EQ(seconds_until_taken(file, 10), 10);
+  // Only a take that reads the whole backlog can find this row.
+  raw.must(
+      "UPDATE outbox_deliveries SET serial_key = NULL, serial_limit = NULL WHERE event_seq = 250");
+  EXPECT_EQ(seconds_until_taken(file, 10), 10);
+
+  plant_many_jobs(file.database(), 1, file.now() - seconds(3), "", "");
+  EXPECT_EQ(seconds_until_taken(file, 10), 0);
+  EXPECT_LT(seconds_until_taken(file, 64), 64);
+}
+
+TEST(SqliteJobs, A_discarded_dead_letter_releases_its_key_in_an_old_backlog_at_once) {
+  JobFile file;
+  file.plant(1000);
+  RawConnection raw(file.database().path());
+  raw.must(
+      "UPDATE outbox_deliveries SET serial_key = 'k' || (event_seq % 500), serial_limit = 1, "
+      "on_failed = 'halt'");
+  raw.must(
+      "UPDATE outbox_deliveries SET status = 'failed', failure_code = 'x', "
+      "finished_at = available_at WHERE event_seq <= 500");
+  file.clock().advance(hours(1));
+  const auto take_later = [&] {
+    file.clock().advance(seconds(1));
+    return file.take(1).tasks;
+  };
+  for (int second = 0; second < 5; ++second)
+    ASSERT_THAT(take_later(), IsEmpty());
+
+  raw.must("UPDATE outbox_deliveries SET status = 'discarded' WHERE event_seq = 499");
+
+  EXPECT_THAT(take_later(), SizeIs(1));
+}
+
 TEST(SqliteJobs, A_job_never_gets_another_event_that_has_its_seq) {
   JobFile file;
   file.plant(3);

@@ -18,12 +18,18 @@ constexpr std::size_t searches_per_skipped_slice = 3;
 
 Result<WaitingJobs> KeylessSearch::next(LaneReads& reads, std::size_t wanted, Timestamp now) {
   if (owed_searches_ == 0 && skipped_.is_stale(now)) {
-    *this = {};
-    skipped_.read_at = now;
+    if (const auto due_at = skipped_.begin_reading(now)) {
+      if (JobPlace{*due_at} < from_) slice_ = 0;
+      from_ = std::min(from_, JobPlace{*due_at});
+    } else {
+      *this = {};
+      skipped_.read_at = now;
+    }
   }
   const auto slice = std::max(slice_, min_slice + 2 * wanted);
   auto found = POSTRIDER_TRY(reads.keyless(from_, slice, wanted));
   std::optional<JobPlace> end;
+  if (!found.empty()) skipped_.on_found(found.front().place.available_at, now);
   if (found.empty()) end = POSTRIDER_TRY(reads.place_after(from_, slice));
 
   // Open transactions may still add jobs behind this place.
@@ -32,7 +38,8 @@ Result<WaitingJobs> KeylessSearch::next(LaneReads& reads, std::size_t wanted, Ti
   if (end && reached < settled) {
     from_ = reached;
     slice_ = std::min(slice * slice_growth, max_slice);
-    skipped_.jobs += static_cast<std::int64_t>(slice);
+    if (counted_ < reached) skipped_.jobs += static_cast<std::int64_t>(slice);
+    counted_ = std::max(counted_, reached);
     owed_searches_ += searches_per_skipped_slice;
     return found;
   }

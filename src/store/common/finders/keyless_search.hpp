@@ -4,7 +4,7 @@
 ///
 /// Such jobs have no index of their own, because every queue would pay for it. So a search reads
 /// one slice of the lane and remembers where the next one begins. A job can be committed before
-/// that place, so the search returns to the front as often as a `SerialBacklog` is read again.
+/// that place, so the search goes back as often and as far as a `SerialBacklog` is read again.
 
 #include <cstddef>
 
@@ -20,6 +20,7 @@ class KeylessSearch {
 
  private:
   JobPlace from_;
+  JobPlace counted_;       ///< the end of the jobs that `skipped_` has counted
   std::size_t slice_ = 0;  ///< how many jobs the next search reads, if more than its minimum
   SerialBacklog skipped_;  ///< only the number of jobs before `from_`, and when they were read
   /// So many searches must follow before the next return to the front. Otherwise a worker that

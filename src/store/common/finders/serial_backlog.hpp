@@ -9,11 +9,16 @@
 /// This is only a hint, and the tables do not change. A job of another key can be committed with a
 /// due time inside the backlog, so the backlog is read again from time to time. That also finds the
 /// jobs of blocked keys for which there was no room, unless a `TurnFinder` finds them first.
+///
+/// Few jobs are committed long after their due time. So while a backlog shows no change, most
+/// readings cover only its young end, and the older a job is, the less often it is read.
 
 #include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -36,22 +41,56 @@ struct SerialBacklog {
   std::map<std::pair<std::string, std::string>, std::int64_t> keys;
   std::int64_t jobs = 0;
   Timestamp read_at;
+  std::optional<Timestamp> whole_read_at;  ///< It is empty if that is `read_at`.
+  /// An old job may have become ready without a remembered key, so the next reading is whole.
+  bool has_changed = false;
 
   /// Returns false if there is no room for another key.
   bool add_key(const std::string& queue, const std::string& key, std::int64_t serial_limit) {
-    if (keys.size() >= max_keys && !keys.contains({queue, key})) return false;
+    if (keys.size() >= max_keys && !keys.contains({queue, key})) {
+      has_changed = true;
+      return false;
+    }
     auto& limit = keys[{queue, key}];
     limit = std::max(limit, serial_limit);
     return true;
   }
 
-  /// A backlog is trusted in proportion to its length, so rereading takes a constant share of time.
+  /// Notes a job that may start. If it is old, it may be put back into the backlog.
+  void on_found(Timestamp due_at, Timestamp now) {
+    has_changed = has_changed || due_at < now - lifetimes_read_back * min_age;
+  }
+
   [[nodiscard]] bool is_stale(Timestamp now) const {
+    return now < read_at || now - read_at >= lifetime();
+  }
+
+  /// Begins the reading of a stale backlog. Returns the due time at which that starts, or nothing
+  /// if the backlog has to be forgotten and read whole. Every second reading reaches twice as far
+  /// back as the first, every fourth four times as far, and so on.
+  [[nodiscard]] std::optional<Timestamp> begin_reading(Timestamp now) {
+    constexpr milliseconds max_partial_time = std::chrono::minutes(10);
+    constexpr std::int64_t max_partial_lifetimes = 64;
+    const auto since = whole_read_at.value_or(read_at);
+    if (has_changed || jobs < min_jobs || now < read_at ||
+        now - since >= std::min(max_partial_lifetimes * lifetime(), max_partial_time))
+      return std::nullopt;
+    const auto lifetimes_at = [&](Timestamp at) {
+      return static_cast<std::uint32_t>((at - since) / lifetime());
+    };
+    const auto reach = std::bit_floor((lifetimes_at(now) ^ lifetimes_at(read_at)) | 1U);
+    whole_read_at = since;
+    return std::exchange(read_at, now) - lifetimes_read_back * reach * lifetime();
+  }
+
+ private:
+  static constexpr std::int64_t lifetimes_read_back = 4;
+
+  /// A backlog is trusted in proportion to its length, which bounds the cost of rereading.
+  [[nodiscard]] milliseconds lifetime() const {
     constexpr std::int64_t jobs_per_millisecond = 4;
     constexpr milliseconds max_lifetime = std::chrono::minutes(1);
-    const auto lifetime =
-        std::clamp(milliseconds(jobs / jobs_per_millisecond), min_age, max_lifetime);
-    return now < read_at || now - read_at >= lifetime;
+    return std::clamp(milliseconds(jobs / jobs_per_millisecond), min_age, max_lifetime);
   }
 };
 

@@ -40,6 +40,7 @@ class BacklogSearch::StartableJobs {
         jobs_.try_emplace(job.place, job);
       for (const auto& name : found.idle_keys)
         idle_.emplace(kind.first, name);
+      has_halted_keys_ = has_halted_keys_ || found.has_halted_keys;
     }
     return seen_.size() - known;
   }
@@ -60,6 +61,7 @@ class BacklogSearch::StartableJobs {
   [[nodiscard]] std::size_t wanted() const { return wanted_; }
   [[nodiscard]] bool are_enough() const { return jobs_.size() >= wanted_; }
   [[nodiscard]] bool is_idle(const Keys::key_type& key) const { return idle_.contains(key); }
+  [[nodiscard]] bool has_halted_keys() const { return has_halted_keys_; }
   /// The keys that have been looked up in the lane's own queue.
   [[nodiscard]] const std::vector<std::string>& own_keys() const { return own_keys_; }
   /// With one more than is wanted, which tells that there are more.
@@ -75,6 +77,7 @@ class BacklogSearch::StartableJobs {
   std::size_t wanted_;
   std::set<Keys::key_type> seen_;
   std::set<Keys::key_type> idle_;
+  bool has_halted_keys_ = false;
   std::vector<std::string> own_keys_;
   std::map<JobPlace, WaitingJob> jobs_;
 };
@@ -85,7 +88,7 @@ Result<BacklogSearch::Found> BacklogSearch::find(LaneQueries& reads, std::size_t
   if (current_.skipped.jobs < SerialBacklog::min_jobs) {
     current_ = {};
   } else if (!current_.is_unfinished && current_.skipped.is_stale(now)) {
-    former_ = std::exchange(current_, {});
+    POSTRIDER_TRY(begin_reading(reads));
   }
   StartableJobs startable(reads, wanted);
   const bool reached_end = POSTRIDER_TRY(current_.read_on(reads, last_due_at, startable));
@@ -101,10 +104,23 @@ Result<BacklogSearch::Found> BacklogSearch::find(LaneQueries& reads, std::size_t
   Found found{startable.oldest(), reached_end};
   // The successors of these jobs may have been skipped, as they are behind a retried dead letter.
   for (const auto& job : found.jobs) {
+    current_.skipped.on_found(job.place.available_at, now);
     if (job.serial_key && current_.skipped.jobs > 0)
       current_.skipped.add_key(job.queue, *job.serial_key, job.serial_limit);
   }
   return found;
+}
+
+Result<void> BacklogSearch::begin_reading(LaneQueries& reads) {
+  const auto halts = POSTRIDER_TRY(reads.halt_checksum());
+  if (std::exchange(halts_, halts) != halts || !halts) current_.skipped.has_changed = true;
+  former_ = current_;
+  if (const auto due_at = current_.skipped.begin_reading(reads.now())) {
+    current_.go_back({*due_at});
+  } else {
+    current_ = {};
+  }
+  return {};
 }
 
 Result<bool> BacklogSearch::Pass::read_on(LaneQueries& reads, Timestamp last_due_at,
@@ -112,6 +128,8 @@ Result<bool> BacklogSearch::Pass::read_on(LaneQueries& reads, Timestamp last_due
   const auto now = reads.now();
   if (is_unfinished || skipped.jobs == 0) skipped.read_at = now;
   POSTRIDER_TRY(startable.look_up(skipped.keys));
+  // A key that is halted and released before the next reading leaves the checksum as it was.
+  if (startable.has_halted_keys()) skipped.has_changed = true;
   std::erase_if(skipped.keys, [&](const auto& each) { return startable.is_idle(each.first); });
 
   const JobPlace settled{now - SerialBacklog::min_age};
@@ -135,7 +153,7 @@ Result<bool> BacklogSearch::Pass::read_on(LaneQueries& reads, Timestamp last_due
     slice = std::min(read * backlog_growth, max_backlog_cost / 2);
     // The fetch tries all jobs of a search that finds too few, so only then are they skipped.
     if (startable.are_enough() || !is_settled) continue;
-    if (from && *from < settled && end < *from) skipped.jobs += as_limit(read);
+    if (from && *from < settled && counted < *from) skipped.jobs += as_limit(read);
     skip_to(std::min(from.value_or(settled), settled), reads);
     for (const auto& [key, serial_limit] : keys)
       skipped.add_key(key.first, key.second, serial_limit);
@@ -156,9 +174,16 @@ void BacklogSearch::Pass::skip_to(const JobPlace& place, const LaneQueries& read
   for (const auto& route : reads.passed_routes())
     behind.try_emplace(route, end);
   end = std::max(end, place);
+  counted = std::max(counted, end);
   for (auto& [route, own] : behind) {
     if (!reads.passes(route)) own = std::max(own, place);
   }
+}
+
+void BacklogSearch::Pass::go_back(const JobPlace& place) {
+  end = std::min(end, place);
+  for (auto& [route, own] : behind)
+    own = std::min(own, place);
 }
 
 }  // namespace postrider::store::jobs

@@ -6,7 +6,8 @@
 /// fetch, so among thousands of blocked or sleeping keys a new job would wait for a whole lap.
 ///
 /// Halted jobs and those of passed routes are skipped like blocked ones, but their keys are not
-/// remembered. Each route that has been passed over keeps the place where its search has stopped.
+/// remembered. The backlog is read whole when the dead letters that halt keys have changed.
+/// Each route that has been passed over keeps the place where its search has stopped.
 /// While a long backlog is read again, new jobs are found behind the end that it had before.
 
 #include <cstddef>
@@ -38,16 +39,21 @@ class BacklogSearch {
     SerialBacklog skipped;
     JobPlace end;                            ///< of `skipped`
     std::map<std::string, JobPlace> behind;  ///< the routes for which it ends earlier
+    JobPlace counted;                        ///< the farthest `end` so far
     bool is_unfinished = false;
 
     /// Returns whether it has reached the end of the lane.
     Result<bool> read_on(LaneQueries& reads, Timestamp last_due_at, StartableJobs& startable);
     [[nodiscard]] JobPlace start_for(const LaneQueries& reads) const;
     void skip_to(const JobPlace& place, const LaneQueries& reads);
+    void go_back(const JobPlace& place);
   };
 
+  Result<void> begin_reading(LaneQueries& reads);
+
   Pass current_;
-  std::optional<Pass> former_;  ///< until `current_` has reached the end
+  std::optional<Pass> former_;         ///< until `current_` has reached the end
+  std::optional<HaltChecksum> halts_;  ///< from before the last reading
 };
 
 }  // namespace postrider::store::jobs

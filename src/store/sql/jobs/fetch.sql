@@ -119,6 +119,29 @@ WHERE CASE
 ORDER BY s.available_at, s.id
 LIMIT :limit;
 
+-- name: fetch_halt_checksum
+-- It changes with the dead letters that halt the keys of a queue. Index: outbox_jobs_halted.
+SELECT count(*), coalesce(sum(x.event_seq % 1000000007), 0)
+FROM {prefix}outbox_deliveries AS x {only_by_index outbox_jobs_halted}
+WHERE x.serial_key IS NOT NULL AND x.queue = :queue AND {halts_its_key x};
+
+-- name: fetch_halt_checksum_postgres
+-- The same. The order keeps the planner at that index.
+SELECT count(*), CAST(coalesce(sum(h.event_seq % 1000000007), 0) AS bigint)
+FROM (
+  SELECT x.event_seq
+  FROM {schema}{prefix}outbox_deliveries AS x
+  WHERE x.queue = :queue
+    AND coalesce(x.status = 'failed' AND x.on_failed = 'halt' AND x.current
+      AND x.serial_key IS NOT NULL, false)
+  ORDER BY x.serial_key, x.queue, x.event_seq) AS h;
+
+-- name: fetch_halt_checksum_mariadb
+-- The same.
+SELECT count(*), CAST(coalesce(sum(x.event_seq % 1000000007), 0) AS SIGNED)
+FROM {prefix}outbox_deliveries AS x {only_by_index outbox_jobs_halted}
+WHERE x.halted_serial_key IS NOT NULL AND x.queue = :queue;
+
 -- name: fetch_first_of_other_queue
 -- For a route whose former queue is held. The lane's index, past all jobs of that queue.
 SELECT {{waiting_job_columns}}

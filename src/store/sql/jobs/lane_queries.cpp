@@ -90,6 +90,13 @@ Result<std::optional<WaitingJob>> LaneQueries::first_of_other_queue() {
       .first(read_waiting_job);
 }
 
+Result<std::optional<HaltChecksum>> LaneQueries::halt_checksum() {
+  if (has_other_queue_) return std::optional<HaltChecksum>();
+  return session_.named("fetch_halt_checksum").bind(":queue", queue_).first([](const Query& row) {
+    return HaltChecksum(row.integer(0), row.integer(1));
+  });
+}
+
 // PostgreSQL returns each key once, so the first statement is enough there. Elsewhere it is enough
 // if keys have one job each.
 Result<std::vector<std::string>> LaneQueries::keys_after(KeyKind kind, const std::string& after,
@@ -164,6 +171,7 @@ Result<SerialJobs> LaneQueries::first_serial_jobs(const std::string& queue,
     auto rows = POSTRIDER_TRY(rows_of_serial_keys(queue, keys, limit));
     std::map<std::string, Line> lines;
     for (auto& row : rows) {
+      found.has_halted_keys = found.has_halted_keys || row.is_halted;
       if (row.is_halted) continue;
       auto& line = lines[row.job.serial_key.value_or("")];
       if (line.ready.size() == per_key) continue;

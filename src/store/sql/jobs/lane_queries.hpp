@@ -25,7 +25,11 @@ struct SerialJobs {
   WaitingJobs jobs;
   /// The keys that have no open job or are halted. Only a new job or an operator changes that.
   std::vector<std::string> idle_keys;
+  bool has_halted_keys = false;
 };
+
+/// The number of the dead letters that halt keys, and a sum of their events' numbers.
+using HaltChecksum = std::pair<std::int64_t, std::int64_t>;
 
 /// Ownership: borrows the session and the routes.
 class LaneQueries final : public LaneReads {
@@ -39,7 +43,8 @@ class LaneQueries final : public LaneReads {
         now_(now),
         start_(state.first.place),
         queue_(state.first.queue),
-        priority_(state.lane.priority) {}
+        priority_(state.lane.priority),
+        has_other_queue_(state.last_due_queue != queue_) {}
 
   [[nodiscard]] Timestamp now() const { return now_; }
   /// The queue of the lane's first job.
@@ -64,6 +69,8 @@ class LaneQueries final : public LaneReads {
                                        std::size_t per_key);
   /// The first job that is neither in `queue()` nor in a paused queue.
   Result<std::optional<WaitingJob>> first_of_other_queue();
+  /// That of `queue()`. It is empty if the lane has another queue too.
+  Result<std::optional<HaltChecksum>> halt_checksum();
 
  private:
   struct Row {
@@ -92,6 +99,7 @@ class LaneQueries final : public LaneReads {
   // Of the lane's first job.
   std::string queue_;
   std::int64_t priority_ = 0;
+  bool has_other_queue_ = false;
 };
 
 }  // namespace postrider::store::jobs
