@@ -291,6 +291,16 @@ TEST(PostgresSchema, Receipts_that_could_not_be_compared_are_refused) {
                   {2, "'another'", ""}});
 }
 
+TEST(PostgresSchema, A_receipt_cannot_be_changed_into_an_invalid_one) {
+  POSTRIDER_NEEDS_POSTGRES();
+  PostgresDatabase database;
+  const auto session = database.open_session();
+  session->run("INSERT INTO inbox_receipts VALUES ('c', 's', 'm', sha256('x'), now())");
+  EXPECT_EQ(session->refusal("UPDATE inbox_receipts SET content_hash = ''"), check_violation);
+  EXPECT_EQ(session->refusal("UPDATE inbox_receipts SET source = ''"), check_violation);
+  EXPECT_EQ(session->refusal("UPDATE inbox_receipts SET content_hash = sha256('y')"), "");
+}
+
 // An index is used where it pays; on a table of a few rows the planner rightly reads all.
 TEST(PostgresSchema, A_look_for_old_keys_and_receipts_reads_an_index) {
   POSTRIDER_NEEDS_POSTGRES();

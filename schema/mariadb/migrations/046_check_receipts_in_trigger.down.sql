@@ -1,0 +1,2 @@
+-- The step changed nothing on MariaDB.
+DO 0;

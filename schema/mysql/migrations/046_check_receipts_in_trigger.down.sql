@@ -1,0 +1,2 @@
+-- The step changed nothing on MySQL.
+DO 0;

@@ -1,0 +1,2 @@
+-- The step changed nothing on SQLite.
+SELECT 1;
