@@ -104,13 +104,22 @@ SqlParameters EventReader::range(std::int64_t after, std::int64_t last,
 Result<EventReader::Extent> EventReader::table_batch_end(std::int64_t after, std::int64_t last,
                                                          std::size_t max_events) {
   const auto limit = static_cast<std::int64_t>(max_events);
-  const auto max_scanned = std::max(limit * scanned_rows_per_event, min_scanned_rows);
-  const auto scanned = POSTRIDER_TRY(tables_.select<std::optional<std::int64_t>, std::int64_t>(
-      "replay_events_scan", {{":after", after}, {":last", last}, {":limit", max_scanned}}));
-  const auto [last_scanned, scanned_rows] = scanned.at(0);
-  const auto scanned_end = last_scanned.value_or(after);
+  if (!scan_ || after < scan_->after || after >= scan_->last_row || last != scan_->last) {
+    const auto max_scanned = std::max(limit * scanned_rows_per_event, min_scanned_rows);
+    const auto scanned = POSTRIDER_TRY(tables_.select<std::optional<std::int64_t>, std::int64_t>(
+        "replay_events_scan", {{":after", after}, {":last", last}, {":limit", max_scanned}}));
+    const auto [last_scanned, scanned_rows] = scanned.at(0);
+    scan_ = {after, last, last_scanned.value_or(after), scanned_rows < max_scanned};
+  }
+  const auto scanned_end = scan_->last_row;
   // The reader stops at the end of the table, or it would chase busy writers for ever.
-  const bool at_end = scanned_rows < max_scanned;
+  const Extent whole{scanned_end, scan_->is_at_end ? last : scanned_end};
+
+  const auto totals =
+      POSTRIDER_TRY(tables_.select<std::optional<std::int64_t>, std::int64_t, std::size_t>(
+          "replay_events_total", range(after, scanned_end, {{":limit", limit}})));
+  if (const auto [last_selected, selected, size] = totals.at(0); size < max_batch_bytes)
+    return selected < limit ? whole : Extent{*last_selected, *last_selected};
 
   const auto sizes = POSTRIDER_TRY(tables_.select<std::int64_t, std::size_t>(
       "replay_events_measure", range(after, scanned_end, {{":limit", limit}})));
@@ -120,7 +129,7 @@ Result<EventReader::Extent> EventReader::table_batch_end(std::int64_t after, std
     bytes += size;
     if (++events >= max_events || bytes >= max_batch_bytes) return Extent{seq, seq};
   }
-  return Extent{scanned_end, at_end ? last : scanned_end};
+  return whole;
 }
 
 Result<std::set<std::int64_t>> EventReader::read_jobs(const std::vector<std::string>& names,

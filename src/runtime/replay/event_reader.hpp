@@ -67,6 +67,14 @@ class EventReader {
     std::int64_t end = 0;
   };
 
+  /// The rows in (after, last_row] are few enough for one statement. Several batches share them.
+  struct Scan {
+    std::int64_t after = 0;
+    std::int64_t last = 0;
+    std::int64_t last_row = 0;
+    bool is_at_end = false;
+  };
+
   [[nodiscard]] SqlParameters range(std::int64_t after, std::int64_t last,
                                     const SqlParameters& more) const;
   Result<Extent> table_batch_end(std::int64_t after, std::int64_t last, std::size_t max_events);
@@ -85,6 +93,7 @@ class EventReader {
   std::optional<ArchiveFile> archive_;
   Purpose purpose_;
   LeftOut left_out_;
+  std::optional<Scan> scan_;
 };
 
 }  // namespace postrider::replay

@@ -101,8 +101,20 @@ FROM (
     ORDER BY seq
     LIMIT :limit) AS s;
 
+-- name: replay_events_total
+-- The last seq, the number and the size of the next selected events. Primary key.
+SELECT max(s.seq), count(*), CAST(coalesce(sum(s.bytes), 0) AS {integer})
+FROM (
+    SELECT e.seq, {payload_size} + {headers_size} AS bytes
+    FROM {schema}{prefix}outbox_events AS e
+    WHERE e.seq > :after
+      AND e.seq <= :last
+      AND {event_filter}
+    ORDER BY e.seq
+    LIMIT :limit) AS s;
+
 -- name: replay_events_measure
--- The sizes of the selected events, so that a batch is bounded in bytes. Primary key.
+-- Their single sizes, so that a batch is bounded in bytes. Primary key.
 SELECT e.seq, {payload_size} + {headers_size}
 FROM {schema}{prefix}outbox_events AS e
 WHERE e.seq > :after
@@ -110,6 +122,16 @@ WHERE e.seq > :after
   AND {event_filter}
 ORDER BY e.seq
 LIMIT :limit;
+
+-- piece: range_has_deliveries
+-- It is asked once, and saves a lookup for each event.
+(
+  SELECT 1
+  FROM {schema}{prefix}outbox_deliveries AS a {by_index outbox_deliveries_generation_key}
+  WHERE a.event_seq > :after
+    AND a.event_seq <= :last
+  ORDER BY a.event_seq
+  LIMIT 1) IS NOT NULL
 
 -- name: replay_events_read
 -- The selected events, each with the status of a delivery to the route that did not complete.
@@ -120,19 +142,22 @@ SELECT
   CASE WHEN :payloads = 'yes' THEN e.payload_bytes END,
   e.content_type, e.headers, e.created_at, {event_available_at}, {routed_at},
   e.erased_at,
-  (
+  CASE WHEN {{range_has_deliveries}} THEN (
     SELECT max(d.status)
     FROM {schema}{prefix}outbox_deliveries AS d
     WHERE d.event_seq = e.seq
       AND d.current
       AND d.status <> 'completed'
-      AND (d.route = :route OR d.status = 'held')),
-  (SELECT count(*) FROM {schema}{prefix}outbox_owed AS owing WHERE owing.route = :route AND {owes_event})
+      AND (d.route = :route OR d.status = 'held')) END,
+  CASE WHEN (SELECT min(o.first_seq) FROM {schema}{prefix}outbox_owed AS o WHERE o.route = :route) <= :last THEN (
+    SELECT count(*)
+    FROM {schema}{prefix}outbox_owed AS owing
+    WHERE owing.route = :route AND {owes_event}) ELSE 0 END
 FROM {schema}{prefix}outbox_events AS e
 WHERE e.seq > :after
   AND e.seq <= :last
   AND {event_filter}
-  AND NOT {carries_job}
+  AND CASE WHEN {{range_has_deliveries}} THEN NOT {carries_job} ELSE 1 = 1 END
 ORDER BY e.seq;
 
 -- name: replay_events_probe
