@@ -9,7 +9,7 @@ down_revision = None
 
 # [upgrade]
 def upgrade() -> None:
-    postrider.alembic.upgrade(to=45)
+    postrider.alembic.upgrade(to=47)
 # [upgrade]
     op.create_table("documents", sa.Column("id", sa.Integer, primary_key=True),
                     sa.Column("text", sa.String, nullable=False), sa.Column("title", sa.String),

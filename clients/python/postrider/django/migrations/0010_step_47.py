@@ -5,4 +5,4 @@ from postrider.django._operations import ApplySteps
 
 class Migration(migrations.Migration):
     dependencies = (("postrider", "0009_step_39"),)
-    operations = (ApplySteps(to=45),)
+    operations = (ApplySteps(to=47),)
