@@ -248,13 +248,13 @@ std::optional<Transfer> RouteMember::movable_transfer(const RouteRegistry& regis
   for (const auto& [place, until] : move_at_) {
     if (until > clock_.steady()) failing.insert(place);
   }
-  return core::next_transfer(registry, std::move(failing));
+  return core::next_transfer(registry, std::move(failing), last_moved_);
 }
 
 /// Returns whether the page was full.
 Result<bool> RouteMember::move_page(RouteRegistry& registry, RegistryTransaction& transaction,
                                     Transfer transfer) {
-  moving_ = transfer.from;
+  moving_ = last_moved_ = transfer.from;
   auto page = POSTRIDER_TRY(transaction.read_page(transfer));
   const bool is_full = page.has_more;
   if (page.must_wait) move_at_[transfer.from] = clock_.steady() + pause_of_waiting_transfer;

@@ -102,6 +102,7 @@ class RouteMember {
   /// A place whose transfer has failed, or cannot go on yet, waits until then.
   std::map<std::string, Instant> move_at_;
   std::optional<std::string> moving_;  ///< the place of this transaction's latest page
+  std::string last_moved_;             ///< the same, of any transaction
   bool can_move_ = false;
   Instant leased_until_;
   std::optional<Instant> free_since_;  ///< Some partition has had no owner since then.

@@ -192,7 +192,8 @@ void keep_track(RouteRegistry& registry, const Transfer& transfer, const EventMo
 }  // namespace
 
 std::optional<Transfer> next_transfer(const RouteRegistry& registry,
-                                      std::set<std::string> blocked) {
+                                      std::set<std::string> blocked,
+                                      const std::string& last_moved) {
   const auto is_blocked = [&](const std::string& place) { return blocked.contains(place); };
   for (const auto& each : registry.transfers) {
     if (!is_blocked(each.from) && std::ranges::none_of(each.to, is_blocked)) return each;
@@ -200,13 +201,15 @@ std::optional<Transfer> next_transfer(const RouteRegistry& registry,
     blocked.insert(each.to.begin(), each.to.end());
     if (each.may_drop_events()) blocked.insert(held_place);
   }
+  std::optional<Transfer> first;
   for (const auto& [place, last_seq] : registry.owed) {
     const auto* const record = find_in_force(registry, place);
     if (record == nullptr || !record->route().job || is_blocked(place)) continue;
-    if (!record->is_absent() && !is_reserved_from(*record))
-      return Transfer{transfer::MakeJobs{}, place};
+    if (record->is_absent() || is_reserved_from(*record)) continue;
+    if (place > last_moved) return Transfer{transfer::MakeJobs{}, place};
+    if (!first) first = Transfer{transfer::MakeJobs{}, place};
   }
-  return std::nullopt;
+  return first;
 }
 
 void begin_backfill(RouteRegistry& registry, const std::string& name,

@@ -48,8 +48,10 @@ struct TransferStep {
 
 /// Returns the first stored transfer, or else one for a job route that has returned. It passes over
 /// those from the `blocked` places, and those that share a place with one that it has passed over.
+/// The job routes take turns, for which `last_moved` is the place of the previous page.
 [[nodiscard]] std::optional<Transfer> next_transfer(const RouteRegistry& registry,
-                                                    std::set<std::string> blocked = {});
+                                                    std::set<std::string> blocked = {},
+                                                    const std::string& last_moved = {});
 
 /// Queues a backfill of the events after `after_seq`. Requires: the job route `name` is stored.
 void begin_backfill(RouteRegistry& registry, const std::string& name,

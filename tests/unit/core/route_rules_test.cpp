@@ -424,6 +424,14 @@ TEST_F(RouteRules, A_failing_transfer_holds_up_only_those_that_share_a_place_wit
   EXPECT_FALSE(next_transfer(registry, {"a", "d"}));
 }
 
+TEST_F(RouteRules, Job_routes_that_are_owed_events_take_turns) {
+  run_only({job_holder("a"), job_holder("b")});
+  registry.transfers.clear();
+  registry.owed = {{"a", 1}, {"b", 1}};
+  EXPECT_EQ(next_transfer(registry, {}, "a").value().from, "b");
+  EXPECT_EQ(next_transfer(registry, {}, "b").value().from, "a");
+}
+
 TEST_F(RouteRules, A_chain_of_renames_is_settled_by_one_call) {
   run_only({holder("first", "x")});
   run_only({holder("first", "x"), holder("second", "x", {"a"}, "first"),
