@@ -15,12 +15,12 @@ def note(*words):
 
 
 def handle(job):
-    note(job.job, "start", job.payload, job.id)
+    note(job.job, "start", job.payload, job.job_id)
     while Path(f"{job.job}.hangs.{job.payload}").exists() and not job.cancelled:
         time.sleep(0.02)
     if Path(f"{job.job}.refuses.{job.payload}").exists():
         raise postrider.Fail("refused")
-    note(job.job, "end", job.payload, job.id)
+    note(job.job, "end", job.payload, job.job_id)
     return 42 if Path(f"{job.job}.answers.{job.payload}").exists() else None
 
 

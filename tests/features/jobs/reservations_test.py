@@ -43,6 +43,8 @@ class Reservations(Deployed):
 
     def pause_with_backlog(self, *numbers, aggregate=None):
         self.cli("route", "pause", "invoice")
+        beats = set()  # The worker reads the pauses between two heartbeats.
+        eventually(lambda: beats.update(self.sql.run("SELECT last_seen_at FROM outbox_workers")[0]) or len(beats) > 2)
         self.add(*numbers, aggregate=aggregate)
         eventually(lambda: set(numbers) <= set(self.ended("stock")), 0.05)
 

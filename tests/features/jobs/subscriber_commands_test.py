@@ -97,8 +97,8 @@ class Commands(Subscribed):
         self.assertEqual(self.booked("invoice"), [])
         shown = self.answer("route", "show", BILL)["subscriber"]
         self.assertEqual((shown["state"], shown["ready"]), ("paused", 3))
-        [(job,), *_] = self.sql.run("SELECT id FROM outbox_deliveries WHERE status = 'pending'")
-        self.assertIn("route resume", self.cli("job", "show", str(job)))
+        job, *_ = self.answer("job", "list", "--status=pending")["jobs"]
+        self.assertIn("route resume", self.cli("job", "show", job["id"]))
 
         self.cli("route", "resume", BILL)
         self.await_booked("invoice", 1, 2, 3)
@@ -106,9 +106,9 @@ class Commands(Subscribed):
     def test_a_worker_without_subscribers_neither_runs_nor_refuses_the_jobs_of_a_paused_one(self) -> None:
         self.cli("queue", "pause", "default")
         full = self.worker({"invoice": ALL, "mail": ALL})
-        self.cli("route", "pause", "mail")
         self.write(*range(6))
         eventually(lambda: self.sql.count("outbox_deliveries") == 12, 0.1)
+        self.cli("route", "pause", "mail")
         self.stop(full)
         self.cli("queue", "resume", "default")
         untouched = "outbox_deliveries WHERE job = 'mail' AND status = 'pending' AND attempts + snoozes = 0"
@@ -125,11 +125,17 @@ class Commands(Subscribed):
         self.assert_once_and_in_order(self.booked("mail"), 6)
 
     def test_check_can_allow_a_pause_however_long_it_lasts(self) -> None:
-        self.register({"mail": ALL})
-        self.cli("route", "pause", "mail")
-        self.worker({"mail": ALL})
+        self.cli("queue", "pause", "default")  # Its jobs then get rows.
+        worker = self.worker({"mail": ALL})
         self.write_order(7, 1, 2)
         eventually(lambda: self.sql.count("outbox_deliveries") == 2, 0.1)
+        self.stop(worker)
+        self.cli("route", "pause", "mail")
+        self.cli("queue", "resume", "default")
+        self.worker({"mail": ALL})
+        self.sql.run("INSERT INTO outbox_events (type, payload, created_at) VALUES ('a.b', '3', '2020-01-01 00:00:00')"
+                     .replace("01 00:00:00", "01T00:00:00.000000Z" if "sqlite" in self.database.url() else "01"))
+        eventually(lambda: self.sql.count("outbox_owed") == 1, 0.1)
         self.make_old("job = 'mail'")
         self.sql.run("UPDATE outbox_deliveries SET attempts = 1, failure_code = 'exception' WHERE event_seq = 1")
         self.assertIn("Its next attempt has been due since", self.cli("check", code=1))
