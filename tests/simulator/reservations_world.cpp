@@ -363,6 +363,7 @@ class ReservationsWorld {
     for (const auto& [earlier, stored] : tables().events()) {
       if (!is_ordered || earlier >= event.seq || stored.event->aggregate != event.aggregate)
         continue;
+      if (stored.event->available_at > run_.clock.wall()) continue;  // It holds up nothing yet.
       const auto* const row = latest_row(route, earlier);
       if (row == nullptr || testing::blocks(*row))
         run_.history.violate("G5", "job {} of {} passes job {}", seq, route, earlier.value());
