@@ -410,6 +410,18 @@ CREATE TABLE `outbox_replays` (
   CONSTRAINT `replay_rate_is_positive` CHECK (`rate` > 0)
 ) ENGINE=InnoDB DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci;
 
+CREATE TABLE `outbox_reservations` (
+  `route` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
+  `first_seq` bigint(20) NOT NULL,
+  `bits` bigint(20) NOT NULL,
+  `open_bits` bigint(20) NOT NULL,
+  `worker` char(36) COLLATE ascii_bin NOT NULL,
+  `key_hashes` varchar(480) COLLATE ascii_bin NOT NULL,
+  `reserved_at` datetime(6) NOT NULL,
+  `jobs` int(11) GENERATED ALWAYS AS (bit_count(`open_bits`)) STORED,
+  PRIMARY KEY (`route`,`first_seq`,`bits`)
+) ENGINE=InnoDB DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci;
+
 CREATE TABLE `outbox_route_absences` (
   `route` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
   `absent_ms` bigint(20) NOT NULL,
@@ -533,6 +545,24 @@ CREATE TABLE `outbox_stored_routes` (
   `routes` mediumtext COLLATE utf8mb4_general_ci NOT NULL,
   `states` mediumtext COLLATE utf8mb4_general_ci DEFAULT NULL,
   PRIMARY KEY (`id`)
+) ENGINE=InnoDB DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci;
+
+CREATE TABLE `outbox_subscribers` (
+  `route` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
+  `job` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
+  `queue` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
+  `is_ordered` int(11) NOT NULL,
+  `retry_delays` text COLLATE ascii_bin NOT NULL,
+  `timeout_ms` bigint(20) NOT NULL,
+  `timeout_limit_ms` bigint(20) NOT NULL,
+  `on_failed` varchar(10) COLLATE ascii_bin NOT NULL,
+  `on_worker_death` varchar(10) COLLATE ascii_bin NOT NULL,
+  `max_deaths` int(11) NOT NULL,
+  `rebuilt_at` datetime(6) NOT NULL,
+  `history_at` datetime(6) NOT NULL,
+  `may_reserve` int(11) NOT NULL,
+  `fetches` bigint(20) NOT NULL DEFAULT 0,
+  PRIMARY KEY (`route`)
 ) ENGINE=InnoDB DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci;
 
 CREATE TABLE `outbox_targets` (

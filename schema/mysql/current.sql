@@ -410,6 +410,18 @@ CREATE TABLE `outbox_replays` (
   CONSTRAINT `replay_state_is_known_1b1f8cb2` CHECK ((`state` in (_utf8mb4'running',_utf8mb4'completed',_utf8mb4'failed',_utf8mb4'cancelled')))
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb3;
 
+CREATE TABLE `outbox_reservations` (
+  `route` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,
+  `first_seq` bigint NOT NULL,
+  `bits` bigint NOT NULL,
+  `open_bits` bigint NOT NULL,
+  `worker` char(36) COLLATE ascii_bin NOT NULL,
+  `key_hashes` varchar(480) COLLATE ascii_bin NOT NULL,
+  `reserved_at` datetime(6) NOT NULL,
+  `jobs` int GENERATED ALWAYS AS (bit_count(`open_bits`)) STORED,
+  PRIMARY KEY (`route`,`first_seq`,`bits`)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb3;
+
 CREATE TABLE `outbox_route_absences` (
   `route` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,
   `absent_ms` bigint NOT NULL,
@@ -534,6 +546,24 @@ CREATE TABLE `outbox_stored_routes` (
   `states` mediumtext COLLATE utf8mb4_0900_ai_ci,
   PRIMARY KEY (`id`)
 ) /*!50100 TABLESPACE `innodb_system` */ ENGINE=InnoDB DEFAULT CHARSET=utf8mb3;
+
+CREATE TABLE `outbox_subscribers` (
+  `route` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,
+  `job` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,
+  `queue` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,
+  `is_ordered` int NOT NULL,
+  `retry_delays` text COLLATE ascii_bin NOT NULL,
+  `timeout_ms` bigint NOT NULL,
+  `timeout_limit_ms` bigint NOT NULL,
+  `on_failed` varchar(10) COLLATE ascii_bin NOT NULL,
+  `on_worker_death` varchar(10) COLLATE ascii_bin NOT NULL,
+  `max_deaths` int NOT NULL,
+  `rebuilt_at` datetime(6) NOT NULL,
+  `history_at` datetime(6) NOT NULL,
+  `may_reserve` int NOT NULL,
+  `fetches` bigint NOT NULL DEFAULT '0',
+  PRIMARY KEY (`route`)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb3;
 
 CREATE TABLE `outbox_targets` (
   `destination` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,

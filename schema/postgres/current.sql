@@ -15,6 +15,37 @@ BEGIN
 END
 $$;
 
+CREATE FUNCTION public.inbox_receipts_check() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+DECLARE
+  broken_rule text;
+BEGIN
+  IF least(NEW.consumer, NEW.source, NEW.message_id COLLATE "C") = ''
+    OR greatest(pg_catalog.octet_length(NEW.consumer), pg_catalog.octet_length(NEW.source),
+      pg_catalog.octet_length(NEW.message_id)) > 255
+    OR pg_catalog.octet_length(NEW.content_hash) <> 32
+    OR pg_catalog.current_setting('synchronous_commit') = 'off' THEN
+    broken_rule := CASE
+      WHEN pg_catalog.octet_length(NEW.consumer) NOT BETWEEN 1 AND 255
+        THEN 'consumer_has_1_to_255_bytes'
+      WHEN pg_catalog.octet_length(NEW.content_hash) <> 32
+        THEN 'content_hash_has_32_bytes'
+      WHEN pg_catalog.octet_length(NEW.message_id) NOT BETWEEN 1 AND 255
+        THEN 'message_id_has_1_to_255_bytes'
+      WHEN pg_catalog.octet_length(NEW.source) NOT BETWEEN 1 AND 255
+        THEN 'source_has_1_to_255_bytes'
+    END;
+    IF broken_rule IS NOT NULL THEN
+      RAISE EXCEPTION 'this receipt is invalid: %', broken_rule
+      USING ERRCODE = 'check_violation', CONSTRAINT = broken_rule, TABLE = TG_TABLE_NAME;
+    END IF;
+    PERFORM pg_catalog.set_config('synchronous_commit', 'local', true);
+  END IF;
+  RETURN NEW;
+END
+$$;
+
 CREATE FUNCTION public.outbox_allow_only_erasure() RETURNS trigger
     LANGUAGE plpgsql
     AS $$
@@ -1462,16 +1493,12 @@ CREATE TABLE public.inbox_receipts (
     source text NOT NULL,
     message_id text NOT NULL,
     content_hash bytea NOT NULL,
-    received_at timestamp with time zone DEFAULT clock_timestamp() NOT NULL,
-    CONSTRAINT consumer_has_1_to_255_bytes CHECK (((octet_length(consumer) >= 1) AND (octet_length(consumer) <= 255))),
-    CONSTRAINT content_hash_has_32_bytes CHECK ((octet_length(content_hash) = 32)),
-    CONSTRAINT message_id_has_1_to_255_bytes CHECK (((octet_length(message_id) >= 1) AND (octet_length(message_id) <= 255))),
-    CONSTRAINT source_has_1_to_255_bytes CHECK (((octet_length(source) >= 1) AND (octet_length(source) <= 255)))
+    received_at timestamp with time zone DEFAULT clock_timestamp() NOT NULL
 );
 ALTER TABLE ONLY public.inbox_receipts
     ADD CONSTRAINT inbox_receipts_pkey PRIMARY KEY (consumer, source, message_id);
 CREATE INDEX inbox_receipts_age_idx ON public.inbox_receipts USING btree (received_at);
-CREATE TRIGGER inbox_receipts_before_insert BEFORE INSERT ON public.inbox_receipts FOR EACH ROW EXECUTE FUNCTION public.inbox_receipts_before_insert();
+CREATE TRIGGER inbox_receipts_before_insert BEFORE INSERT OR UPDATE OF consumer, source, message_id, content_hash ON public.inbox_receipts FOR EACH ROW EXECUTE FUNCTION public.inbox_receipts_check();
 
 CREATE TABLE public.inbox_receivers (
     id text NOT NULL,
@@ -1860,6 +1887,19 @@ WITH (fillfactor='50');
 ALTER TABLE ONLY public.outbox_replays
     ADD CONSTRAINT outbox_replays_pkey PRIMARY KEY (id);
 
+CREATE TABLE public.outbox_reservations (
+    route text NOT NULL,
+    first_seq bigint NOT NULL,
+    bits bigint NOT NULL,
+    open_bits bigint NOT NULL,
+    worker uuid NOT NULL,
+    key_hashes text NOT NULL,
+    reserved_at timestamp with time zone NOT NULL,
+    jobs integer GENERATED ALWAYS AS (length(replace(((open_bits)::bit(64))::text, '0'::text, ''::text))) STORED
+);
+ALTER TABLE ONLY public.outbox_reservations
+    ADD CONSTRAINT outbox_reservations_pkey PRIMARY KEY (route, first_seq, bits);
+
 CREATE TABLE public.outbox_route_absences (
     route text NOT NULL,
     absent_ms bigint NOT NULL,
@@ -1996,6 +2036,26 @@ CREATE TABLE public.outbox_stored_routes (
 );
 ALTER TABLE ONLY public.outbox_stored_routes
     ADD CONSTRAINT outbox_stored_routes_pkey PRIMARY KEY (id);
+
+CREATE TABLE public.outbox_subscribers (
+    route text NOT NULL,
+    job text NOT NULL,
+    queue text NOT NULL,
+    is_ordered integer NOT NULL,
+    retry_delays text NOT NULL,
+    timeout_ms bigint NOT NULL,
+    timeout_limit_ms bigint NOT NULL,
+    on_failed text NOT NULL,
+    on_worker_death text NOT NULL,
+    max_deaths integer NOT NULL,
+    rebuilt_at timestamp with time zone NOT NULL,
+    history_at timestamp with time zone NOT NULL,
+    may_reserve integer NOT NULL,
+    fetches bigint DEFAULT 0 NOT NULL
+);
+ALTER TABLE ONLY public.outbox_subscribers
+    ADD CONSTRAINT outbox_subscribers_pkey PRIMARY KEY (route);
+CREATE TRIGGER outbox_subscribers_tell_of_new AFTER INSERT ON public.outbox_subscribers FOR EACH ROW EXECUTE FUNCTION public.outbox_tell_workers();
 
 CREATE TABLE public.outbox_targets (
     destination text NOT NULL,

@@ -677,6 +677,22 @@ CREATE TABLE outbox_replays (
   CONSTRAINT replay_rate_is_positive CHECK (rate > 0)
 ) STRICT;
 
+CREATE TABLE outbox_reservations (
+  route TEXT NOT NULL,
+  first_seq INTEGER NOT NULL,
+  bits INTEGER NOT NULL,
+  open_bits INTEGER NOT NULL,
+  worker TEXT NOT NULL,
+  key_hashes TEXT NOT NULL,
+  reserved_at TEXT NOT NULL,
+  -- This counts the bits in each group of six, and adds the groups up.
+  jobs INTEGER GENERATED ALWAYS AS ((
+    ((open_bits >> 0) & 18300341342965825) + ((open_bits >> 1) & 18300341342965825)
+    + ((open_bits >> 2) & 18300341342965825) + ((open_bits >> 3) & 18300341342965825)
+    + ((open_bits >> 4) & 18300341342965825) + ((open_bits >> 5) & 18300341342965825)) % 63) STORED,
+  PRIMARY KEY (route, first_seq, bits)
+) STRICT, WITHOUT ROWID;
+
 CREATE TABLE outbox_route_absences (
   route TEXT NOT NULL,
   absent_ms INTEGER NOT NULL,
@@ -798,6 +814,23 @@ CREATE TABLE outbox_stored_routes (
   routes TEXT NOT NULL, states TEXT,
   PRIMARY KEY (id)
 ) STRICT;
+
+CREATE TABLE outbox_subscribers (
+  route TEXT NOT NULL PRIMARY KEY,
+  job TEXT NOT NULL,
+  queue TEXT NOT NULL,
+  is_ordered INTEGER NOT NULL,
+  retry_delays TEXT NOT NULL,
+  timeout_ms INTEGER NOT NULL,
+  timeout_limit_ms INTEGER NOT NULL,
+  on_failed TEXT NOT NULL,
+  on_worker_death TEXT NOT NULL,
+  max_deaths INTEGER NOT NULL,
+  rebuilt_at TEXT NOT NULL,
+  history_at TEXT NOT NULL,
+  may_reserve INTEGER NOT NULL,
+  fetches INTEGER NOT NULL DEFAULT 0
+) STRICT, WITHOUT ROWID;
 
 CREATE TABLE outbox_targets (
   destination TEXT NOT NULL,
