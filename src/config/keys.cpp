@@ -216,7 +216,8 @@ std::vector<Key> daemon_keys() {
            "The host names that requests may use, in addition to localhost and IP addresses."},
           K::texts, 1, 100, MEMBER(settings->admin.hosts)),
       key({"admin", "tokens",
-           "Hashed tokens, as `postrider token` prints them. Without any, only health checks and metrics are served."},
+           "Hashed tokens, as `postrider token` prints them. Without any, only health checks and "
+           "metrics are served."},
           K::texts, 1, 100, MEMBER(settings->admin.tokens)),
       key({"admin", "viewers_search_headers",
            "Whether viewers can find events by a header's value, and so confirm a guessed value."},
@@ -313,7 +314,8 @@ std::vector<Key> route_keys() {
           K::durations, 0, static_cast<std::int64_t>(Route::most_retry_delays),
           MEMBER(route->route.retry_delays)),
       key(routes("timeout",
-                 "The timeout of one attempt. The maximum is 1h. For a job route, the default is 10m and the maximum 7d."),
+                 "The timeout of one attempt. The maximum is 1h. For a job route, the default is "
+                 "10m and the maximum 7d."),
           K::duration, 100 * ms, 7 * day, MEMBER(route->route.timeout)),
       choice(routes("on_failed",
                     "What happens after a dead letter: later events of its aggregate wait (halt) "
@@ -383,7 +385,8 @@ std::vector<Key> job_keys() {
                  "How many jobs with the same serial key may run at the same time."),
           K::integer, 1, JobPolicy::most_serial_limit, MEMBER(route->job.serial_limit)),
       key(routes("unique_key",
-                 "A template for a key. No job is created while another one with the same key waits. A running one gets a successor."),
+                 "A template for a key. No job is created while another one with the same key "
+                 "waits. A running one gets a successor."),
           K::text, 1, static_cast<std::int64_t>(JobPolicy::most_key_bytes),
           MEMBER(route->job.unique_key)),
       key(routes("fairness_key",

@@ -4,7 +4,6 @@
 postrider_library(engine
   SOURCES
     attempt_desk.hpp attempt_desk.cpp
-    backlog_store.hpp backlog_store.cpp
     call_lane.hpp
     inbox_processor.hpp inbox_processor.cpp
     job_scheduler.hpp job_scheduler.cpp

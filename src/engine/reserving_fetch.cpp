@@ -121,9 +121,9 @@ Result<bool> ReservingFetch::take_rows(Progress& progress, std::vector<QueueTake
   return bool{more};
 }
 
-// An operator's retry or rerun adds a row without looking at the reservations. If a later job of its
-// key runs, that one gets its row, and the retry goes back behind it. After an error, the worker
-// finds the jobs as it does after a lost answer.
+// An operator's retry or rerun adds a row without looking at the reservations. If a later job of
+// its key runs, that one gets its row, and the retry goes back behind it. After an error, the
+// worker finds the jobs as it does after a lost answer.
 Result<void> ReservingFetch::return_intruders(const Progress& progress, TaskBatch& batch) {
   const auto may_intrude = [&](const Task& task) {
     return task.job.serial && task.event && !is_id_of_owed_job(task.job.delivery_id) &&

@@ -16,7 +16,7 @@
 #include <postrider/job_store.hpp>
 
 #include "base/mutex.hpp"
-#include "engine/backlog_store.hpp"
+#include "values/backlog_store.hpp"
 
 namespace postrider::engine {
 

@@ -21,7 +21,6 @@ postrider_embed_sql(tables
     retention/archive.sql
     retention/purger.sql
     routes/backfills.sql
-    routes/backlogs.sql
     routes/registry.sql
     routes/route_places.sql
     routes/routes.sql

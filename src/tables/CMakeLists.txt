@@ -3,6 +3,7 @@
 postrider_library(tables
   OPTIMIZE -Og
   SOURCES
+    backlog_tables.hpp backlog_tables.cpp
     event_filter.hpp event_filter.cpp
     job_schedule.hpp job_schedule.cpp
     job_schedule_table.hpp job_schedule_table.cpp
@@ -15,7 +16,7 @@ postrider_library(tables
   DEPENDS base store_sql values
   PRIVATE_DEPENDS core schedule store_common postrider_dep_fmt postrider_dep_json)
 
-postrider_embed_sql(tables FILES common.sql job_schedules.sql jobs.sql owed.sql)
+postrider_embed_sql(tables FILES backlogs.sql common.sql job_schedules.sql jobs.sql owed.sql)
 
 file(GLOB migrations CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/schema/sqlite/migrations/*.up.sql")
 list(POP_BACK migrations newest)

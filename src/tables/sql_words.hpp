@@ -157,7 +157,7 @@ inline constexpr auto all = std::to_array<store::Placeholder>({
      "CAST(floor(extract(epoch FROM @)) AS bigint)", "TIMESTAMPDIFF(SECOND, '1970-01-01', @)"},
     {"{uuid}", "@", "CAST(CAST(@ AS text) AS uuid)", "@"},
     {"{id}", ":id", "{uuid :id}", ":id"},
-    // For backlogs.sql. PostgreSQL runs a statement for arrays of rows, and the others for each row.
+    // For backlogs.sql. PostgreSQL runs a statement for arrays of rows, the others for each row.
     {"{row}", ":@", "@", ":@"},
     // The argument is the word that joins the arrays to the statement.
     {"{blocks}", "",

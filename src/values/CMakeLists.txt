@@ -2,6 +2,7 @@
 postrider_library(values
   SOURCES
     attempt.cpp
+    backlog_store.hpp backlog_store.cpp
     cause.hpp
     content_hash.cpp
     content_type_attribute.hpp

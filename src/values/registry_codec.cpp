@@ -99,6 +99,7 @@ void visit_route_state(auto& record, const auto& visit) {
   visit("held_after_seq", record.held_after_seq);
   visit("unheld_since", record.unheld_since);
   visit("former_names", record.former_names);
+  visit("freed_names", record.freed_names);
   visit("missed_up_to", record.missed_up_to);
   visit("filters", record.filters);
   visit("side_routes", record.side_routes);

@@ -85,13 +85,14 @@ struct RouteRecord {
   std::optional<Absence> absence;
 
   std::map<std::string, std::string> former_names;  ///< each with its last target
-  std::vector<KnownFilter> filters;                 ///< The latest filters that have been in force.
+  std::set<std::string> freed_names;  ///< It has given them up, but its finished jobs keep them.
+  std::vector<KnownFilter> filters;   ///< The latest filters that have been in force.
   /// For each place that had a backlog when the route was added, the last event of that backlog
   /// which the route may not have got.
   std::map<std::string, std::int64_t> missed_up_to;
   std::vector<DestinationTurn> turns;
   Timestamp history_at;  ///< When its latest backfill began, or zero.
-  Timestamp rebuilt_at;  ///< The same for a rebuild.
+  Timestamp rebuilt_at;  ///< When its jobs last began anew, under new ids, or zero.
 
   [[nodiscard]] const Route& route() const { return definitions.at(owner).route; }
   [[nodiscard]] const std::string& name() const { return route().name; }

@@ -73,6 +73,8 @@ struct Backfill {
     start,    ///< It also waits until the readers have routed the route's events up to `last_seq`.
     replay,   ///< The row `replay` of `outbox_replays` selects the events, and gets the progress.
     rebuild,  ///< It first deletes the jobs that the events have.
+    /// A start under another route's former name. It deletes the jobs that are left under it.
+    fresh_start,
   };
 
   std::int64_t last_seq = 0;

@@ -276,7 +276,7 @@ TEST_P(RouteConformance, What_a_new_destination_does_not_ask_for_waits_until_the
   EXPECT_THAT(reader.owed("out@broker"), IsEmpty());
 }
 
-TEST_P(RouteConformance, The_owed_events_of_a_subscriber_become_jobs_that_follow_its_rename) {
+TEST_P(RouteConformance, The_owed_events_of_a_subscriber_stay_owed_and_follow_its_rename) {
   Deployments deployments(*harness_);
   auto reader = relay("reader");
   reader.lease();
@@ -285,6 +285,24 @@ TEST_P(RouteConformance, The_owed_events_of_a_subscriber_become_jobs_that_follow
   reader.release();
 
   deployments.start("old", subscriber("mail", "default"));
+  deployments.start("new", renamed(subscriber("notify", "urgent"), "subscriber.mail"));
+  deployments.stop("old");
+  EXPECT_THAT(harness_->jobs(), IsEmpty());
+  EXPECT_THAT(reader.owed("subscriber.mail"), IsEmpty());
+  EXPECT_EQ(reader.owed("subscriber.notify"), seqs_of(events));
+}
+
+TEST_P(RouteConformance, The_owed_events_of_a_subscriber_become_jobs_that_follow_its_rename) {
+  Deployments deployments(*harness_);
+  auto reader = relay("reader");
+  reader.lease();
+  const auto events = reader.write(3);
+  reader.settle(reader.owing(events, {"subscriber.mail"}));
+  reader.release();
+
+  auto with_rows = subscriber("mail", "default");
+  with_rows.job->priority = 1;
+  deployments.start("old", with_rows);
   EXPECT_THAT(deployments.read().owed, IsEmpty());
   EXPECT_EQ(harness_->jobs(), std::vector<std::string>(3, "mail in default"));
 

@@ -175,7 +175,7 @@ void MemoryBacklogs::insert(const FirstJobRow& first) {
   tables_.insert_job(std::move(row), std::move(job));
 }
 
-Result<engine::BacklogTransaction::Events> MemoryBacklogs::read_events(
+Result<BacklogTransaction::Events> MemoryBacklogs::read_events(
     const std::vector<std::int64_t>& seqs) {
   Events events;
   for (const auto seq : seqs)

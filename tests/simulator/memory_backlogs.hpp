@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "engine/backlog_store.hpp"
 #include "simulator/world.hpp"
 #include "stores/memory/memory_database.hpp"
+#include "values/backlog_store.hpp"
 
 namespace postrider::simulation {
 
@@ -18,7 +18,7 @@ struct BacklogTables {
   std::vector<Reservation> reservations;
 };
 
-class MemoryBacklogs final : public engine::BacklogStore, engine::BacklogTransaction {
+class MemoryBacklogs final : public BacklogStore, BacklogTransaction {
  public:
   /// It is called before and after each transaction. The world may let others act, or fail it.
   using Interruption = std::function<Result<void>()>;

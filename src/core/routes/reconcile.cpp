@@ -204,8 +204,14 @@ class Reconciler {
     // Only a route that has been forgotten has filters already. Its queue may have been another.
     if (is_subscriber(holder.route) && !record.filters.empty())
       registry_.transfers.push_back(job_move_of(name));
-    if (holder.starts_from_beginning && registry_.last_seq > 0)
-      begin_backfill(registry_, name, {registry_.last_seq});
+    bool is_reused = false;
+    for (auto& [other_name, other] : registry_.routes)
+      is_reused |= other.freed_names.erase(name) > 0;
+    if (is_reused) record.rebuilt_at = registry_.now;
+    if (holder.starts_from_beginning && registry_.last_seq > 0) {
+      using enum transfer::Backfill::Purpose;
+      begin_backfill(registry_, name, {registry_.last_seq, is_reused ? fresh_start : start});
+    }
     added_.insert(name);
   }
 
@@ -524,10 +530,13 @@ void forget_route(RouteRegistry& registry, const std::string& name) {
 }
 
 bool free_former_name(RouteRegistry& registry, const std::string& name) {
-  std::size_t freed = 0;
-  for (auto& [current, record] : registry.routes)
-    freed += record.former_names.erase(name);
-  return freed > 0;
+  bool is_freed = false;
+  for (auto& [current, record] : registry.routes) {
+    if (record.former_names.erase(name) == 0) continue;
+    record.freed_names.insert(name);
+    is_freed = true;
+  }
+  return is_freed;
 }
 
 Transfer retirement_of(const RouteRegistry& registry, const std::string& name, Unrouted unrouted) {

@@ -191,8 +191,7 @@ void keep_track(RouteRegistry& registry, const Transfer& transfer, const EventMo
 
 }  // namespace
 
-std::optional<Transfer> next_transfer(const RouteRegistry& registry,
-                                      std::set<std::string> blocked,
+std::optional<Transfer> next_transfer(const RouteRegistry& registry, std::set<std::string> blocked,
                                       const std::string& last_moved) {
   const auto is_blocked = [&](const std::string& place) { return blocked.contains(place); };
   for (const auto& each : registry.transfers) {

@@ -5,10 +5,12 @@
 
 #include <fmt/format.h>
 
+#include "core/routes/places.hpp"
 #include "features/common/halted_keys.hpp"
 #include "features/common/readers.hpp"
-#include "runtime/routes/backlog_tables.hpp"
+#include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/route_places.hpp"
+#include "tables/backlog_tables.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::inspect {
@@ -148,8 +150,14 @@ Result<void> Explainer::read_routes() {
   for (const auto& [owner, group] : stored_routes_) {
     if (relay_running_) std::ranges::copy(group.owed_jobs, std::back_inserter(unserved_));
   }
-  for (const auto& subscriber : POSTRIDER_TRY(runtime::read_subscribers(*tables_))) {
+  for (const auto& subscriber : POSTRIDER_TRY(read_subscribers(*tables_))) {
     if (subscriber.may_reserve) std::erase(unserved_, subscriber.route);
+  }
+  if (unserved_.empty()) return {};
+  const auto registry = POSTRIDER_TRY(runtime::read_registry(*tables_));
+  for (const auto& name : core::routes_in_transfer(registry)) {
+    const auto* const record = core::find_in_force(registry, name);
+    if (record != nullptr && !record->is_absent()) std::erase(unserved_, name);
   }
   return {};
 }

@@ -8,9 +8,9 @@
 
 #include "features/jobs/owed_jobs.hpp"
 #include "features/jobs/route_reruns.hpp"
-#include "runtime/routes/backlog_tables.hpp"
 #include "store/common/headers_codec.hpp"
 #include "store/common/list_parameters.hpp"
+#include "tables/backlog_tables.hpp"
 #include "tables/job_writing.hpp"
 
 namespace postrider::cli {
@@ -26,10 +26,10 @@ std::vector<std::string> row_ids_of(std::span<const FoundJob> jobs) {
 Result<void> give_missing_rows(Tables& tables, std::span<const FoundJob> jobs) {
   std::vector<DeliveryId> ids(jobs.size());
   std::ranges::transform(jobs, ids.begin(), &FoundJob::row);
-  runtime::OwedSeqs owed;
+  OwedSeqs owed;
   for (const auto& job : POSTRIDER_TRY(find_owed_jobs(tables, ids)))
     owed[job.delivery.route].push_back(job.delivery.event_seq.value());
-  return runtime::give_owed_jobs_rows(tables, std::move(owed));
+  return give_owed_jobs_rows(tables, std::move(owed));
 }
 
 /// `action` names the statement and the lines of the audit log. Returns how many were changed.

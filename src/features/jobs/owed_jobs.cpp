@@ -6,8 +6,8 @@
 #include <tuple>
 
 #include "cli/given.hpp"
-#include "runtime/routes/backlog_tables.hpp"
 #include "store/common/list_parameters.hpp"
+#include "tables/backlog_tables.hpp"
 #include "values/owed_deliveries.hpp"
 
 namespace postrider::cli {
@@ -76,7 +76,7 @@ Result<std::vector<JobDetail>> read_owed_jobs(Tables& tables, std::string_view s
   std::vector<JobDetail> jobs;
   auto rows = POSTRIDER_TRY(tables.select(statement, std::move(parameters), owed_row_columns));
   if (rows.empty()) return jobs;
-  const auto subscribers = POSTRIDER_TRY(runtime::read_subscribers(tables));
+  const auto subscribers = POSTRIDER_TRY(read_subscribers(tables));
   for (auto& row : rows) {
     const auto subscriber = std::ranges::find(subscribers, row.route, &StoredSubscriber::route);
     if (subscriber != subscribers.end())
@@ -127,7 +127,7 @@ Result<std::optional<JobDetail>> find_owed_job(Tables& tables, const DeliveryId&
 Result<void> give_row_in_order(Tables& tables, const DeliveryId& id) {
   constexpr std::size_t max_earlier_jobs = 1000;
   if (!is_id_of_owed_job(id)) return {};
-  const auto subscribers = POSTRIDER_TRY(runtime::end_all_reservations(tables));
+  const auto subscribers = POSTRIDER_TRY(end_all_reservations(tables));
   const auto job = POSTRIDER_TRY(find_owed_job(tables, id));
   if (!job) return {};
   const auto& route = job->delivery.route;
@@ -145,7 +145,7 @@ Result<void> give_row_in_order(Tables& tables, const DeliveryId& id) {
         "the job waits in the backlog of a subscriber that is absent or changing, or behind over "
         "1,000 jobs of its key. Try again when a worker has caught up.");
   }
-  return runtime::give_owed_jobs_rows(tables, {{route, std::move(seqs)}});
+  return give_owed_jobs_rows(tables, {{route, std::move(seqs)}});
 }
 
 }  // namespace postrider::cli

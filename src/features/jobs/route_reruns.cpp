@@ -83,8 +83,7 @@ Error rerun_refusal(const runtime::RouteJobs& of_route, std::string_view why) {
   const auto& route = *of_route.route();
   return bad_input(
       fmt::format("the {} is ordered, and {}. Run `postrider rebuild {} --since WHEN` to handle "
-                  "its events again "
-                  "in order.",
+                  "its events again in order.",
                   route_in_words(route), why, shown_name(route)));
 }
 

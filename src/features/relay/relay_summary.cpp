@@ -51,7 +51,8 @@ std::vector<std::string> consequences(const PassReport& report) {
   add(report.jobs, "job", "enqueued for workers.");
   add(report.retried, "delivery", "will be retried.");
   add(report.failed, "delivery", "failed permanently. See `postrider dead list`.");
-  add(report.parked, "delivery", "waiting for its due time, an earlier delivery or a paused route.");
+  add(report.parked, "delivery",
+      "waiting for its due time, an earlier delivery or a paused route.");
   add(report.waiting, "event", "left in the outbox until a paused route resumes.");
   add(report.held, "event", "held: no route matches. Add one, or set unrouted = \"discard\".");
   add(report.discarded, "event", "discarded: no route matches.");

@@ -16,6 +16,7 @@
 #include "features/common/time_window.hpp"
 #include "features/replay/commands.hpp"
 #include "runtime/replay/event_reader.hpp"
+#include "runtime/replay/job_survey.hpp"
 #include "runtime/routes/backfills.hpp"
 #include "runtime/routes/registry_tables.hpp"
 #include "values/subscriber.hpp"
@@ -71,12 +72,15 @@ class Rebuild {
     route_ = record->route();
     const auto since = POSTRIDER_TRY(time_window_of(options_.since, "", tables_)).since;
     after_seq_ = since ? POSTRIDER_TRY(seq_before(*since)) : 0;
-    const auto oldest =
-        POSTRIDER_TRY(tables_.select<std::int64_t, Timestamp>("replay_events_oldest"));
-    for (const auto& [seq, created_at] : oldest) {
-      if (seq > 1 && created_at > since.value_or(Timestamp())) retained_since_ = created_at;
+    const auto expiry = route_.job->expires_after;
+    if (expiry.count() > 0 && since.value_or(Timestamp()) < registry.now - expiry) {
+      return bad_input(fmt::format(
+          "the jobs of the {} expire with the age of their events, so older ones would not run. "
+          "Deploy it without expires_after first, or give a later --since.",
+          route_in_words(route_)));
     }
-    if (oldest.empty()) retained_since_ = registry.now;
+    retained_since_ = POSTRIDER_TRY(replay::end_of_purged_history(
+        tables_, since.value_or(Timestamp()), session_.settings().relay.retention.events));
     POSTRIDER_TRY(read_pause());
     return count();
   }
@@ -131,15 +135,13 @@ class Rebuild {
     if (!is_subscriber(route_)) {
       return fmt::format(
           "a job route has no pause, so the new jobs would run at once. Add --live. To empty a "
-          "read "
-          "model before they run, first pause its queue with `postrider queue pause {}`.",
+          "read model before they run, first pause its queue with `postrider queue pause {}`.",
           route_.job->queue);
     }
     return fmt::format(
         "the subscriber {0} is not paused, so its jobs would run before you can empty its read "
         "model. Run `postrider route pause {0}` first, or add --live if its handler overwrites "
-        "what "
-        "it finds.",
+        "what it finds.",
         shown_name(route_));
   }
 
@@ -147,7 +149,8 @@ class Rebuild {
     std::string text;
     if (retained_since_) {
       text += fmt::format(
-          "The history may be incomplete: no event from before {} is retained. A read model that "
+          "The history may be incomplete: events from before {} may have been purged. A read model "
+          "that "
           "you empty loses what purged events have added.\n",
           text_if(retained_since_));
     }
@@ -189,10 +192,19 @@ class Rebuild {
   }
 
   Result<void> await_end() {
+    constexpr int waits_before_note = 20;
+    int waits_in_a_row = 0;
     for (std::int64_t reached = -1;;) {
       const auto left = POSTRIDER_TRY(runtime::advance_backfills(session_, route_.name));
       if (!left) break;
       const bool waits = std::exchange(reached, left->after_seq) == left->after_seq;
+      waits_in_a_row = waits ? waits_in_a_row + 1 : 0;
+      if (waits_in_a_row == waits_before_note) {
+        console_.note(fmt::format(
+            "The rebuild waits for a job that is running. `postrider job list --job {} --status "
+            "dispatched` shows it. If its worker has died, start another one.\n",
+            route_.job->job));
+      }
       console_.progress(fmt::format("Replacing jobs: at event {} of {}{}", reached,
                                     left->as<transfer::Backfill>()->last_seq,
                                     waits ? ", waiting for a running job" : ""));

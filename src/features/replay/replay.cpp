@@ -192,7 +192,7 @@ class ReplayCommand {
                                replay::EventReader::Purpose::count);
     auto& survey = survey_.emplace(*tables_, replayed_);
     if (route.job) {
-      POSTRIDER_TRY(survey.begin(selection.since));
+      POSTRIDER_TRY(survey.begin(selection.since, session_.settings().relay.retention.events));
       reader.report_to(survey);
     }
     constexpr auto end = std::numeric_limits<std::int64_t>::max();

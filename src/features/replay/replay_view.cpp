@@ -82,7 +82,7 @@ std::string job_outlook_text(const replay::JobOutlook& jobs) {
   std::string text;
   if (jobs.retained_since) {
     text += fmt::format(
-        "No event from before {} is retained. Events are purged with their jobs, so a replay "
+        "Events from before {} may have been purged. Their jobs go with them, so a replay "
         "cannot know whether earlier ones were missed, and leaves them out.\n",
         text_if(jobs.retained_since));
   }

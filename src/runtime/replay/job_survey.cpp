@@ -17,17 +17,36 @@ constexpr std::size_t max_surveyed_aggregates = 100'000;  // They take about 5 M
 
 }  // namespace
 
-Result<void> JobSurvey::begin(Timestamp since) {
+// The purge passes over events that are still needed, so the oldest event proves nothing. A gap
+// may be a rollback, so only one behind an event that the purge could have taken counts.
+Result<std::optional<Timestamp>> end_of_purged_history(Tables& tables, Timestamp since,
+                                                       milliseconds retention) {
+  using Seq = std::optional<std::int64_t>;
+  const auto now = POSTRIDER_TRY(tables.now());
+  const auto by_hand = POSTRIDER_TRY(tables.first<Timestamp>("replay_last_purge"));
+  auto before = by_hand.value_or(Timestamp());
+  if (retention.count() > 0) before = std::max<Timestamp>(before, now - retention);
+  std::int64_t gap_after = 0;
+  for (std::int64_t after = 0;;) {
+    const auto rows = POSTRIDER_TRY(
+        tables.select<Seq, Seq, Seq>("replay_old_gap", {{":before", before}, {":after", after}}));
+    const auto& [gap, old, last] = rows.at(0);
+    gap_after = gap.value_or(gap_after);
+    if (!old) break;
+    after = last.value();
+  }
+  const auto next = POSTRIDER_TRY(
+      tables.select<std::int64_t, Timestamp>("replay_next_event", {{":after", gap_after}}));
+  const auto [seq, created_at] = next.empty() ? std::tuple(std::int64_t{0}, now) : next.front();
+  return seq != 1 && created_at > since ? std::optional(created_at) : std::nullopt;
+}
+
+Result<void> JobSurvey::begin(Timestamp since, milliseconds retention) {
   const auto registry = POSTRIDER_TRY(runtime::read_registry(tables_));
   settled_seq_ = POSTRIDER_TRY(jobs_.emplace(registry, replayed_.route.name).settled_seq(tables_));
   gaps_ = POSTRIDER_TRY(tables_.select<std::int64_t, std::int64_t>(
       "replay_route_gaps", {{":route", replayed_.route.name}}));
-  const auto oldest =
-      POSTRIDER_TRY(tables_.select<std::int64_t, Timestamp>("replay_events_oldest"));
-  for (const auto& [seq, created_at] : oldest) {
-    if (seq > 1 && created_at > since) outlook_.retained_since = created_at;
-  }
-  if (oldest.empty()) outlook_.retained_since = POSTRIDER_TRY(tables_.now());
+  outlook_.retained_since = POSTRIDER_TRY(end_of_purged_history(tables_, since, retention));
   return read_forgotten_names();
 }
 

@@ -36,13 +36,18 @@ struct JobOutlook {
   }
 };
 
+/// Returns the time before which the purge may have removed events, if that is after `since`.
+[[nodiscard]] Result<std::optional<Timestamp>> end_of_purged_history(Tables& tables,
+                                                                     Timestamp since,
+                                                                     milliseconds retention);
+
 class JobSurvey {
  public:
   /// Ownership: borrows both.
   JobSurvey(Tables& tables, const ReplayedRoute& replayed) : tables_(tables), replayed_(replayed) {}
 
   /// `since` is the beginning of the selection.
-  [[nodiscard]] Result<void> begin(Timestamp since);
+  [[nodiscard]] Result<void> begin(Timestamp since, milliseconds retention);
   /// These two take the events of the route in the order of `seq`.
   [[nodiscard]] Result<void> add_missed(const Event& event, Timestamp routed_at,
                                         bool has_forgotten_job);

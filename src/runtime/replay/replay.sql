@@ -186,12 +186,35 @@ WHERE d.event_seq > :after
   AND {current}
   AND (d.route = :route OR (d.job = :job AND d.queue = :queue));
 
--- name: replay_events_oldest
+-- name: replay_next_event
 -- Primary key.
 SELECT e.seq, e.created_at
 FROM {schema}{prefix}outbox_events AS e
+WHERE e.seq > :after
 ORDER BY e.seq
 LIMIT 1;
+
+-- name: replay_last_purge
+-- When an operator last purged events. Reads the audit.
+SELECT max(a.at)
+FROM {schema}{prefix}postrider_audit AS a
+WHERE a.action = 'purge'
+  AND a.object = 'events';
+
+-- name: replay_old_gap
+-- Among the next events: the last one that is older than :before and has no direct successor, the
+-- last one that is so old, and the last of all. Primary key.
+SELECT
+  max(CASE WHEN s.created_at < :before AND NOT EXISTS (
+    SELECT 1 FROM {schema}{prefix}outbox_events AS n {by_seq} WHERE n.seq = s.seq + 1)
+    THEN s.seq END),
+  max(CASE WHEN s.created_at < :before THEN s.seq END), max(s.seq)
+FROM (
+  SELECT e.seq, e.created_at
+  FROM {schema}{prefix}outbox_events AS e {by_seq}
+  WHERE e.seq > :after
+  ORDER BY e.seq
+  LIMIT 50000) AS s;
 
 -- name: replay_route_gaps
 -- The table has a row for each time that a route was retired.

@@ -3,7 +3,6 @@ postrider_subject(routes
   USES session
   SOURCES
     backfills.hpp backfills.cpp
-    backlog_tables.hpp backlog_tables.cpp
     destinations.hpp destinations.cpp
     health_report.hpp health_report.cpp
     job_moves.cpp

@@ -83,9 +83,9 @@ class BackfillPage {
     POSTRIDER_TRY(read_events(selection.front()));
     if (page_.events.empty()) return std::move(page_);
     auto rows = POSTRIDER_TRY(jobs_.rows(tables_, after_, page_.searched_up_to));
-    POSTRIDER_TRY(backfill_.purpose == BackfillPurpose::rebuild
-                      ? delete_former_jobs(std::move(rows))
-                      : leave_out_taken(rows));
+    const bool replaces_jobs = backfill_.purpose == BackfillPurpose::rebuild ||
+                               backfill_.purpose == BackfillPurpose::fresh_start;
+    POSTRIDER_TRY(replaces_jobs ? delete_former_jobs(std::move(rows)) : leave_out_taken(rows));
     return std::move(page_);
   }
 
@@ -123,7 +123,8 @@ class BackfillPage {
       if (row.is_routed) {
         if (is_sound || backfill_.purpose != BackfillPurpose::replay)
           page_.events.push_back(std::move(waiting));
-      } else if (is_sound && backfill_.purpose == BackfillPurpose::start) {
+      } else if (is_sound && (backfill_.purpose == BackfillPurpose::start ||
+                              backfill_.purpose == BackfillPurpose::fresh_start)) {
         // It may be held, and its routed successors would get their jobs before it is released.
         end_before(seq, true);
         break;

@@ -10,10 +10,10 @@
 #include "core/routes/places.hpp"
 #include "core/routes/succession.hpp"
 #include "runtime/routes/backfills.hpp"
-#include "runtime/routes/backlog_tables.hpp"
 #include "runtime/routes/route_history.hpp"
 #include "runtime/routes/route_places.hpp"
 #include "runtime/routes/stored_routes.hpp"
+#include "tables/backlog_tables.hpp"
 #include "values/registry_codec.hpp"
 #include "values/subscriber.hpp"
 

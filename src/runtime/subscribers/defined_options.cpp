@@ -26,7 +26,12 @@ bool apply_definition(const EnqueueRequest& defined, Task& task) {
   };
   const auto& policy = defined.policy;
   const auto timeout = job.timeout;
-  fill(job.retry_delays, default_delays, defined.retry_delays);
+  // If the job has failed more often than its definition allows, this is its last attempt.
+  auto delays = defined.retry_delays;
+  const auto failures = std::min<std::ptrdiff_t>(job.attempts, std::ssize(default_delays));
+  if (failures > std::ssize(delays))
+    delays.assign(default_delays.begin(), default_delays.begin() + failures);
+  fill(job.retry_delays, default_delays, delays);
   fill(job.timeout, JobPolicy::default_timeout, defined.timeout);
   fill(job.timeout_limit, defaults.timeout_limit, std::max(policy.timeout_limit, job.timeout));
   job.timeout = std::min(job.timeout, job.timeout_limit);

@@ -8,8 +8,8 @@
 #include <postrider/handlers.hpp>
 
 #include "core/routes/registration.hpp"
-#include "runtime/routes/backlog_tables.hpp"
 #include "runtime/routes/stored_routes.hpp"
+#include "tables/backlog_tables.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::runtime {

@@ -156,9 +156,9 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     {"{rows_keeping_event}", "{routes_owed_event}", "{routes_owed_event}",
      "{routes_owed_event} /*!80000 + (SELECT count(*) FROM {schema}{prefix}outbox_owed WHERE "
      "guard_seq = e.seq) */"},
-    // Each route with the number of its owed events, and the time of the first. A subscriber also has
-    // the queue and the name of those jobs, two times before which none was due, how many of them
-    // run, and since when.
+    // Each route with the number of its owed events, and the time of the first. A subscriber also
+    // has the queue and the name of those jobs, two times before which none was due, how many of
+    // them run, and since when.
     everywhere("{owed_totals}", R"(SELECT t.route, t.events, coalesce(
         (SELECT {waits_since} FROM {schema}{prefix}outbox_events AS e {by_seq}
          WHERE {is_first_owed}),

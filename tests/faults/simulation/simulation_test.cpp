@@ -81,9 +81,9 @@ TEST(Simulate, The_digest_is_the_same_in_another_process_and_differs_for_other_s
 TEST(Simulate, One_sound_seed_is_printed_whole) {
   const auto result = Workshop().run_program({simulate, "--seed", "42"});
   EXPECT_EQ(result.code, 0);
-  for (const std::string world : {"relay", "routes", "filters", "worker", "inbox", "saga", "sql",
-                                  "bystander", "turns", "stores", "subscribers", "reservations",
-                                  "deployments"})
+  for (const std::string world :
+       {"relay", "routes", "filters", "worker", "inbox", "saga", "sql", "bystander", "turns",
+        "stores", "subscribers", "reservations", "deployments"})
     EXPECT_THAT(result.out, HasSubstr("World: " + world));
   EXPECT_THAT(result.out, HasSubstr("faults end"));
   EXPECT_THAT(result.out, ::testing::EndsWith("Seed 42 breaks no guarantee.\n"));

@@ -154,6 +154,48 @@ class Replays(Missed):
         self.assertEqual(self.sql.count("outbox_events"), self.written + 5)
         self.cli("verify")
 
+    def test_a_new_subscriber_with_a_freed_name_gets_the_whole_history(self) -> None:
+        (self.folder / "invoice.refuses.1").touch()
+        old = self.worker({"invoice": ALL})
+        self.write(0, 1, 2)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE status IN ('completed', 'failed')") == 3, 0.1)
+        self.stop(old)
+        renamed = self.worker({"invoice": BILL})
+        eventually(lambda: list(self.stored()) == ["Bill"], 0.1)
+        self.stop(renamed)
+        self.cli("route", "forget", "invoice", "--yes")
+        self.worker({"invoice": ALL | {"name": "Bill"}, "new": ALL | {"name": "invoice", "from_beginning": True}})
+        self.await_booked("new", 0, 1, 2)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE job = 'invoice' AND status = 'completed'") == 3, 0.1)
+        self.assertCountEqual(self.booked("new"), [0, 1, 2])
+
+    def test_a_rebuild_warns_of_purged_events_behind_a_kept_one_and_refuses_jobs_that_would_expire(self) -> None:
+        def retained_since() -> Any:
+            return json.loads(self.cli("rebuild", "stock", "--dry-run", "--format=json"))["retained_since"]
+
+        (self.folder / "mail.refuses.0").touch()
+        self.worker({"stock": ALL, "mail": ALL | {"expires_after": 3600}})
+        self.write(0, 1, 2)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE status IN ('completed', 'failed')") == 6, 0.1)
+        self.assertIsNone(retained_since())
+        eventually(lambda: self.cli("purge", "--events", "--older-than=1s") and self.sql.count("outbox_events") < 3)
+        self.write(3)
+        self.assertIsNotNone(retained_since())
+        self.assertIn("expires_after", self.cli("rebuild", "mail", "--live", "--yes", code=65))
+        self.cli("rebuild", "mail", "--since=10m", "--dry-run")
+
+    def test_a_job_that_has_failed_more_often_than_a_new_release_allows_gets_a_last_attempt(self) -> None:
+        self.cli("queue", "pause", "default")
+        old = self.worker({"invoice": {"on": "a.*"}})
+        self.write(0, 3)
+        eventually(lambda: self.sql.count("outbox_deliveries") == 2, 0.1)
+        self.stop(old)
+        self.sql.run("UPDATE outbox_deliveries SET attempts = 2 WHERE event_seq = 1")
+        (self.folder / "invoice.refuses.0").touch()
+        self.worker({"invoice": {"on": "a.*", "max_attempts": 1}})
+        self.cli("queue", "resume", "default")
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE status = 'failed' AND attempts = 3"), 0.1)
+
     def test_a_rebuild_waits_for_a_running_job_and_holds_up_nobody_else(self) -> None:
         (self.folder / "invoice.blocks.1").touch()
         self.worker({"invoice": ALL, "stock": ALL})
@@ -165,6 +207,7 @@ class Replays(Missed):
         self.write(4)
         self.await_booked("stock", 4)
         self.assertIsNone(rebuild.poll())
+        self.assertNotIn("route forget", self.cli("route", "show", "invoice"))
 
         (self.folder / "invoice.blocks.1").unlink()
         self.assertEqual(rebuild.wait(servers.PATIENCE), 0)

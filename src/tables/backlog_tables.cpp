@@ -1,4 +1,4 @@
-#include "runtime/routes/backlog_tables.hpp"
+#include "tables/backlog_tables.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -18,7 +18,7 @@
 #include "store/sql/rows.hpp"
 #include "values/owed_deliveries.hpp"
 
-namespace postrider::runtime {
+namespace postrider {
 namespace {
 
 using store::AnyQuery;
@@ -146,7 +146,7 @@ Reservation without_hashes(const Reservation& reservation) {
   return {reservation.route, reservation.first_seq, reservation.bits, reservation.open_bits};
 }
 
-class SqlBacklogTransaction final : public engine::BacklogTransaction {
+class SqlBacklogTransaction final : public BacklogTransaction {
  public:
   explicit SqlBacklogTransaction(store::Session& session) : session_(session) {}
 
@@ -407,7 +407,7 @@ Result<std::vector<BacklogPeek>> peek_at_backlogs(store::Session& session,
   return peeks;
 }
 
-class SqlBacklogStore final : public engine::BacklogStore {
+class SqlBacklogStore final : public BacklogStore {
  public:
   explicit SqlBacklogStore(std::unique_ptr<Database> database) : database_(std::move(database)) {}
 
@@ -451,7 +451,7 @@ SqlParameters subscriber_row(const StoredSubscriber& subscriber) {
 
 }  // namespace
 
-std::unique_ptr<engine::BacklogStore> backlog_store_of(JobStore& rows) {
+std::unique_ptr<BacklogStore> backlog_store_of(JobStore& rows) {
   return std::make_unique<SqlBacklogStore>(rows.transactions()());
 }
 
@@ -483,7 +483,7 @@ Result<std::vector<StoredSubscriber>> end_all_reservations(Tables& tables) {
     subscribers.push_back(std::move(front.subscriber));
     reservations.append_range(front.reservations);
   }
-  POSTRIDER_TRY(engine::give_rows(transaction, std::move(reservations)));
+  POSTRIDER_TRY(give_rows(transaction, std::move(reservations)));
   return subscribers;
 }
 
@@ -516,4 +516,4 @@ Result<void> give_owed_jobs_rows(Tables& tables, OwedSeqs jobs) {
   return transaction.write(changes);
 }
 
-}  // namespace postrider::runtime
+}  // namespace postrider

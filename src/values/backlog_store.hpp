@@ -16,7 +16,7 @@
 
 #include "values/reservations.hpp"
 
-namespace postrider::engine {
+namespace postrider {
 
 /// A subscriber's lock guards its new reservations and pending rows. A reservation's lock guards
 /// the jobs in it. Take them in that order.
@@ -72,4 +72,4 @@ class BacklogStore {
 /// Sorts reservations by their keys, and leaves each once.
 void sort_by_keys(std::vector<Reservation>& reservations);
 
-}  // namespace postrider::engine
+}  // namespace postrider

@@ -1,4 +1,4 @@
-#include "engine/backlog_store.hpp"
+#include "values/backlog_store.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -7,7 +7,7 @@
 #include "base/try.hpp"
 #include "values/owed_deliveries.hpp"
 
-namespace postrider::engine {
+namespace postrider {
 
 void sort_by_keys(std::vector<Reservation>& reservations) {
   const auto key = [](const Reservation& each) {
@@ -52,4 +52,4 @@ Result<void> give_rows(BacklogTransaction& transaction, std::vector<Reservation>
   return transaction.write(changes);
 }
 
-}  // namespace postrider::engine
+}  // namespace postrider

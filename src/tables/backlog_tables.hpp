@@ -10,13 +10,13 @@
 
 #include <postrider/job_store.hpp>
 
-#include "engine/backlog_store.hpp"
 #include "tables/tables.hpp"
+#include "values/backlog_store.hpp"
 
-namespace postrider::runtime {
+namespace postrider {
 
 /// Requires: `rows` is a SQL store. The result counts as that store, and shares its thread.
-[[nodiscard]] std::unique_ptr<engine::BacklogStore> backlog_store_of(JobStore& rows);
+[[nodiscard]] std::unique_ptr<BacklogStore> backlog_store_of(JobStore& rows);
 
 [[nodiscard]] Result<std::vector<StoredSubscriber>> read_subscribers(Tables& tables);
 
@@ -34,4 +34,4 @@ using OwedSeqs = std::map<std::string, std::vector<std::int64_t>>;
 /// Requires: it ends each of them that waits, or the earlier jobs of its key are among them.
 [[nodiscard]] Result<void> give_owed_jobs_rows(Tables& tables, OwedSeqs jobs);
 
-}  // namespace postrider::runtime
+}  // namespace postrider
