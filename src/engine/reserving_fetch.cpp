@@ -16,6 +16,7 @@ namespace {
 
 /// One fetch reads no more owed jobs of one subscriber, and of all. So it writes no more rows.
 constexpr std::size_t max_window = 1000;
+constexpr std::size_t min_window = 2;
 constexpr std::size_t max_window_total = 3000;
 constexpr std::size_t window_growth = 4;
 
@@ -172,11 +173,13 @@ Result<void> ReservingFetch::reserve(Progress& progress, const std::vector<std::
     request.slots[queue] = slots;
   request.turn = turn_;
   const auto part = (left.limit + routes.size() - 1) / routes.size();
-  const auto largest = std::clamp(max_window_total / routes.size(), std::size_t{2}, max_window);
+  const auto largest =
+      std::clamp(std::min(max_window_total / routes.size(), window_limit_), min_window, max_window);
   std::vector<BacklogFront> fronts;
   core::ReservationPlan plan;
   BacklogTransaction::Events events;
-  POSTRIDER_TRY(backlogs_.transact(progress.deadline, [&](auto& transaction) -> Result<void> {
+  const auto allowed = progress.deadline.remaining();
+  auto done = backlogs_.transact(progress.deadline, [&](auto& transaction) -> Result<void> {
     for (auto window = part + passed_jobs_ + passed_jobs_ / 4 + 1;; window *= window_growth) {
       request.window = std::min(window, largest);
       request.is_last_window = window >= largest;
@@ -190,7 +193,10 @@ Result<void> ReservingFetch::reserve(Progress& progress, const std::vector<std::
       seqs.insert(row.seq);
     if (!seqs.empty()) events = POSTRIDER_TRY(transaction.read_events({seqs.begin(), seqs.end()}));
     return {};
-  }));
+  });
+  const bool was_slow = allowed - progress.deadline.remaining() > allowed / 4;
+  window_limit_ = was_slow ? request.window / window_growth : window_limit_ + 1;
+  if (!done) return done;
   passed_jobs_ = less_by(plan.window_used, part);
   progress.made_rows = !plan.changes.rows.empty();
   // Another worker has locked the missing subscribers, and may not have slots for all their jobs.

@@ -56,6 +56,8 @@ class ReservingFetch {
   const Clock& clock_;
   std::size_t turn_ = 0;
   std::size_t passed_jobs_ = 0;  ///< how many the last window needed beyond its part of the slots
+  /// A slow database may not write a whole window in time. This falls then, and rises slowly.
+  std::size_t window_limit_ = 1000;
 };
 
 }  // namespace postrider::engine

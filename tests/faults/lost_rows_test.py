@@ -325,7 +325,7 @@ class Restores(Damaged):
         "outbox_queues", "outbox_route_absences", "outbox_route_gaps", "outbox_route_health", "outbox_route_leases",
         "outbox_routed_ranges", "outbox_schedule_slots", "outbox_schedules", "outbox_service_failures",
         "outbox_store_names", "outbox_targets", "outbox_throttles", "saga_definitions", "saga_keys", "saga_locks",
-        "inbox_horizons", "outbox_aggregate_claims",
+        "inbox_horizons", "outbox_aggregate_claims", "outbox_reservations", "outbox_subscribers",
     ))
     WORK = (
         "outbox_events", "outbox_deliveries WHERE finished_at IS NULL", "outbox_owed", "inbox_messages",

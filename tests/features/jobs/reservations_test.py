@@ -76,6 +76,7 @@ class Reservations(Deployed):
         self.pause_with_backlog(1, 2, 3, aggregate="one")
         self.cli("job", "reschedule", self.listed()["jobs"][1]["id"], "--delay=1s")
         self.assertEqual(self.sql.count(f"{OPEN} AND job = 'invoice'"), 2)
+        self.sql.run("DELETE FROM outbox_subscribers")  # The worker lists its subscribers again.
         self.cli("route", "resume", "invoice")
         eventually(lambda: len(self.ended("invoice")) == 3, 0.05)
         self.assertEqual(self.ended("invoice"), [1, 2, 3])
@@ -85,9 +86,9 @@ class Reservations(Deployed):
             (self.folder / f"invoice.{name}").touch()
         self.add(1, 4)
         self.add(2, 3, aggregate="halted")
-        states = "SELECT e.payload, d.status FROM outbox_deliveries AS d JOIN outbox_events AS e ON e.seq = d.event_seq"
-        wanted = {"1": "completed", "2": "failed", "3": "pending", "4": "dispatched"}
-        eventually(lambda: dict(self.sql.run(f"{states} WHERE d.job = 'invoice'")) == wanted, 0.1)
+        states = "SELECT status FROM outbox_deliveries WHERE job = 'invoice' ORDER BY event_seq"
+        wanted = ["completed", "dispatched", "failed", "pending"]
+        eventually(lambda: [status for (status,) in self.sql.run(states)] == wanted, 0.1)
         ids = {number: id for _, number, id in self.notes("invoice")}
         self.assertEqual(self.cli("job", "result", ids[1]), "42\n")
         self.cli("job", "cancel", ids[4])
