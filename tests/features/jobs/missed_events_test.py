@@ -92,7 +92,7 @@ class Replays(Missed):
         self.await_all_jobs()
         self.stop(worker)
         eventually(lambda: self.cli("purge", "--events", "--older-than", "1s") and not self.sql.count("outbox_events"))
-        self.assertIn("purged with their jobs", self.cli("replay", "--route=invoice", "--yes"))
+        self.assertIn("may have been purged", self.cli("replay", "--route=invoice", "--yes"))
 
     def test_a_rerun_is_a_new_job_of_the_same_event_and_keeps_the_order(self) -> None:
         self.worker({"invoice": ALL, "mail": ALL | {"ordered": False}})
