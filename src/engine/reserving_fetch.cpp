@@ -169,10 +169,14 @@ Result<void> ReservingFetch::reserve(Progress& progress, const std::vector<std::
     return {};
   }
   core::ReservationRequest request{left.worker, {}, left.limit, left.max_bytes};
-  for (const auto& [queue, slots] : left.queues)
+  std::size_t room = 0;
+  for (const auto& [queue, slots] : left.queues) {
     request.slots[queue] = slots;
+    if (progress.peek_of(queue) != nullptr)
+      room = std::min(room + std::min(slots, left.limit), left.limit);
+  }
   request.turn = turn_;
-  const auto part = (left.limit + routes.size() - 1) / routes.size();
+  const auto part = (room + routes.size() - 1) / routes.size();
   const auto largest =
       std::clamp(std::min(max_window_total / routes.size(), window_limit_), min_window, max_window);
   std::vector<BacklogFront> fronts;

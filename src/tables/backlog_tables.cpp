@@ -5,6 +5,7 @@
 #include <functional>
 #include <iterator>
 #include <set>
+#include <span>
 #include <string_view>
 #include <utility>
 
@@ -142,6 +143,16 @@ void bind_first_row(const RowBinder<FirstJobRow>& bind) {
   bind(":in_timeout", &FirstJobRow::timeout_at);
 }
 
+/// The key is written as hexadecimal digits, so that nothing has to be escaped.
+std::string first_row_json(const FirstJobRow& row) {
+  const auto micros = [](Timestamp time) { return time.time_since_epoch().count(); };
+  return fmt::format(R"(["{}",{},"{}","{:02x}","{}","{}",{},{},{}])", row.id.value().to_string(),
+                     row.seq, to_string(row.status),
+                     fmt::join(std::as_bytes(std::span(row.serial_key)), ""),
+                     row.worker.value().to_string(), row.dispatch_id.value().to_string(),
+                     micros(row.available_at), micros(row.dispatched_at), micros(row.timeout_at));
+}
+
 Reservation without_hashes(const Reservation& reservation) {
   return {reservation.route, reservation.first_seq, reservation.bits, reservation.open_bits};
 }
@@ -229,7 +240,7 @@ class SqlBacklogTransaction final : public BacklogTransaction {
       (each.open_bits == 0 ? spent : shrunk).push_back(without_hashes(each));
     POSTRIDER_TRY(change("backlog_shrink_reservations", shrunk, bind_block));
     POSTRIDER_TRY(change("backlog_delete_reservations", spent, bind_block));
-    POSTRIDER_TRY(change("backlog_add_rows", changes.rows, bind_first_row));
+    POSTRIDER_TRY(add_rows(changes.rows));
     // The rows of outbox_owed come last, because the relay waits for them.
     const auto cleared = cleared_blocks(changes);
     POSTRIDER_TRY(change("backlog_clear", cleared, bind_block));
@@ -352,6 +363,20 @@ class SqlBacklogTransaction final : public BacklogTransaction {
                       void (&bind)(const RowBinder<Row>&)) {
     for (std::size_t run = 0; run < runs_of(rows); ++run)
       POSTRIDER_TRY(bound(name, rows, run, bind).run_queued());
+    return {};
+  }
+
+  Result<void> add_rows(const std::vector<FirstJobRow>& rows) {
+    if (session_.sql_dialect() != SqlDialect::mariadb)
+      return change("backlog_add_rows", rows, bind_first_row);
+    std::map<std::string, std::vector<std::string>> by_route;
+    for (const auto& row : rows)
+      by_route[row.route].push_back(first_row_json(row));
+    for (const auto& [route, texts] : by_route) {
+      const auto json = fmt::format("[{}]", fmt::join(texts, ","));
+      POSTRIDER_TRY(
+          query("backlog_add_rows").bind(":route", route).bind(":rows", json).run_queued());
+    }
     return {};
   }
 

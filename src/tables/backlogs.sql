@@ -229,26 +229,52 @@ INSERT INTO {schema}{prefix}outbox_deliveries (
   timeout_ms, timeout_limit_ms, on_failed, on_worker_death, max_deaths, serial_key, serial_limit,
   serial_slot, available_at, worker, dispatch_id, dispatched_at, delivery_timeout_at, deaths,
   finished_at, result{and_slot slot})
-SELECT {row in_id}, e.seq, e.id, s.route, {row in_status}, 'job', 'database', s.job, s.queue, 0,
+SELECT n.in_id, e.seq, e.id, s.route, n.in_status, 'job', 'database', s.job, s.queue, 0,
   s.retry_delays, s.timeout_ms, s.timeout_limit_ms, s.on_failed, s.on_worker_death, s.max_deaths,
-  CASE WHEN length({row in_key}) > 0 THEN {row in_key} END,
-  CASE WHEN length({row in_key}) > 0 THEN 1 END,
-  CASE WHEN length({row in_key}) > 0 AND {row in_status} = 'dispatched' THEN 0 END,
-  {row in_due},
-  CASE WHEN {row in_status} <> 'pending' THEN {row in_worker} END,
-  CASE WHEN {row in_status} <> 'pending' THEN {row in_dispatch} END,
-  CASE WHEN {row in_status} <> 'pending' THEN {row in_began} END,
-  CASE WHEN {row in_status} = 'dispatched' THEN {row in_timeout} END,
-  CASE WHEN {row in_status} = 'dispatched' THEN 1 ELSE 0 END,
-  CASE WHEN {row in_status} = 'completed' THEN {statement_time} END,
-  CASE WHEN {row in_status} = 'completed' THEN 'done' END{and_event_slot}
+  CASE WHEN length(n.in_key) > 0 THEN n.in_key END,
+  CASE WHEN length(n.in_key) > 0 THEN 1 END,
+  CASE WHEN length(n.in_key) > 0 AND n.in_status = 'dispatched' THEN 0 END,
+  n.in_due,
+  CASE WHEN n.in_status <> 'pending' THEN n.in_worker END,
+  CASE WHEN n.in_status <> 'pending' THEN n.in_dispatch END,
+  CASE WHEN n.in_status <> 'pending' THEN n.in_began END,
+  CASE WHEN n.in_status = 'dispatched' THEN n.in_timeout END,
+  CASE WHEN n.in_status = 'dispatched' THEN 1 ELSE 0 END,
+  CASE WHEN n.in_status = 'completed' THEN {statement_time} END,
+  CASE WHEN n.in_status = 'completed' THEN 'done' END{and_event_slot}
 
 -- name: backlog_add_rows
 -- Primary keys.
 {{insert_first_rows}}
-FROM {prefix}outbox_subscribers AS s CROSS JOIN {prefix}outbox_events AS e {by_seq}
+FROM (
+    SELECT :in_id AS in_id, :in_status AS in_status, :in_key AS in_key, :in_worker AS in_worker,
+      :in_dispatch AS in_dispatch, :in_due AS in_due, :in_began AS in_began,
+      :in_timeout AS in_timeout) AS n
+  CROSS JOIN {prefix}outbox_subscribers AS s CROSS JOIN {prefix}outbox_events AS e {by_seq}
 WHERE s.route = :in_route
   AND e.seq = :in_seq;
+
+-- name: backlog_add_rows_mariadb
+-- The rows of one route, as `first_row_json` writes them. Primary keys.
+{{insert_first_rows}}
+FROM (
+    SELECT j.in_id, j.in_seq, j.in_status, CONVERT(UNHEX(j.hex_key) USING utf8mb4) AS in_key,
+      j.in_worker, j.in_dispatch,
+      CAST('1970-01-01' AS DATETIME(6)) + INTERVAL j.due MICROSECOND AS in_due,
+      CAST('1970-01-01' AS DATETIME(6)) + INTERVAL j.began MICROSECOND AS in_began,
+      CAST('1970-01-01' AS DATETIME(6)) + INTERVAL j.deadline MICROSECOND AS in_timeout
+    FROM JSON_TABLE(:rows, '$[*]' COLUMNS (
+      in_id CHAR(36) CHARACTER SET ascii PATH '$[0]',
+      in_seq BIGINT PATH '$[1]',
+      in_status VARCHAR(16) CHARACTER SET ascii PATH '$[2]',
+      hex_key VARCHAR(2048) CHARACTER SET ascii PATH '$[3]',
+      in_worker CHAR(36) CHARACTER SET ascii PATH '$[4]',
+      in_dispatch CHAR(36) CHARACTER SET ascii PATH '$[5]',
+      due BIGINT PATH '$[6]',
+      began BIGINT PATH '$[7]',
+      deadline BIGINT PATH '$[8]')) AS j) AS n
+  STRAIGHT_JOIN {prefix}outbox_events AS e {by_seq} ON e.seq = n.in_seq
+  STRAIGHT_JOIN {prefix}outbox_subscribers AS s ON s.route = :route;
 
 -- name: backlog_add_rows_postgres
 -- The times come as microseconds. Finished rows need neither the check of each row, nor its search

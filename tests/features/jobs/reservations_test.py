@@ -85,7 +85,7 @@ class Reservations(Deployed):
         for name in ("answers.1", "refuses.2", "hangs.4"):
             (self.folder / f"invoice.{name}").touch()
         self.add(1, 4)
-        self.add(2, 3, aggregate="halted")
+        self.add(2, 3, aggregate="hält \"😀")
         states = "SELECT status FROM outbox_deliveries WHERE job = 'invoice' ORDER BY event_seq"
         wanted = ["completed", "dispatched", "failed", "pending"]
         eventually(lambda: [status for (status,) in self.sql.run(states)] == wanted, 0.1)

@@ -38,7 +38,7 @@ class OnPostgres(administered.OnPostgres):
 
         # A session reports its counts when it ends, at the latest.
         eventually(lambda: self.sql.count("pg_stat_activity WHERE datname = current_database()") == 1
-                   and counted("n_tup_upd", "^outbox_deliveries$") >= 2 * JOBS)
+                   and counted("n_tup_ins", "^outbox_deliveries$") >= JOBS)
         scans = counted("idx_scan", "^outbox_(events|deliveries|routed_ranges)$") / JOBS
         print(f"{scans:.1f} index scans for each job")
         self.assertLessEqual(scans, MAX_SCANS)
