@@ -28,7 +28,8 @@ constexpr std::string_view job_info_source =
 /// It fails its statement if the search path puts a tenant's copy of the tables before those in
 /// `public`, where workers look by default.
 constexpr std::string_view has_one_set =
-    "CASE WHEN '{schema}' <> '' OR NOT 'public' = ANY (current_schemas(false)) THEN true"
+    "CASE WHEN '{schema}' <> '' OR current_schema() = 'public'"
+    " OR NOT 'public' = ANY (current_schemas(false)) THEN true"
     " WHEN to_regclass('{prefix}outbox_events') <> to_regclass('public.{prefix}outbox_events')"
     " THEN current_setting('The search path has two sets of Postrider tables') = '' ELSE true END";
 constexpr std::array client_words = {
