@@ -41,7 +41,7 @@ auto retained_columns(RetainedEvent& row) {
 
 /// The default selects every event that has its content.
 struct BackfillSelection {
-  Timestamp since;
+  Timestamp since = Timestamp::min();
   Timestamp until = Timestamp::max();
   std::string type;
   Aggregate aggregate;

@@ -117,13 +117,17 @@ class Replays(Missed):
         self.drain(route("audit", events="other"))
         self.write(3, 4, 5)
         self.sql.run("UPDATE outbox_events SET routed_at = created_at WHERE seq > 3")
+        long_ago = "1960-01-01T00:00:00.000000Z" if "sqlite" in self.database.url() else "1960-01-01"
+        self.sql.run("INSERT INTO outbox_events (type, payload, created_at, routed_at) "
+                     f"VALUES ('b.old', '0', '{long_ago}', '{long_ago}')")
         self.cli("job", "enqueue", "a.job", "--queue", "other", "--delay", "1h")
-        version = {"invoice": ALL | {"from_beginning": True}, "stock": ALL}
+        version = {"invoice": ALL | {"from_beginning": True}, "stock": ALL, "old": {"on": "b.*", "from_beginning": True}}
         self.register(version)
         self.write(6, 7, 8)
         self.worker(version)
         self.await_booked("invoice", *range(9))
         self.await_booked("stock", 6, 7, 8)
+        self.await_booked("old", 0)
         self.assert_once_and_in_order(self.booked("invoice"), 9)
         self.assertCountEqual(self.booked("stock"), [0, 1, 2, 6, 7, 8])
         self.cli("verify")
