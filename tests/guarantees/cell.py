@@ -199,12 +199,17 @@ class Cell(contextlib.ExitStack):
         self.await_finished(*self.offered)
         order = [item for item in dict.fromkeys(self.director.finished) if item[0] == "a"]
         self.test.assertEqual(" ".join(order), self.promise.order, self.describe())
-        has_effects = self.runner.has_inbox and self.column.name != "route"
-        if has_effects:
-            self.wait("all effects commit", lambda: set(self.values("SELECT item FROM effects")) == set(self.offered))
+        self.await_effects(*self.offered)
         self._await_report(None, STRICT)
-        if has_effects:
+        if self._has_effects():
             self.test.assertCountEqual(self.values("SELECT item FROM effects"), self.offered, self.describe())
+
+    def await_effects(self, *items: str) -> None:
+        if self._has_effects():
+            self.wait("the effects commit", lambda: set(self.values("SELECT item FROM effects")) >= set(items))
+
+    def _has_effects(self) -> bool:
+        return self.runner.has_inbox and self.column.name != "route"
 
     def check_no_attempt_is_used(self) -> None:
         self.test.assertEqual(self.values("SELECT failure_code FROM outbox_deliveries WHERE attempts > 0"), [],

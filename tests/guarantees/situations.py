@@ -17,6 +17,7 @@ def times_out(cell: Cell) -> None:
     cell.director.tell(HANG, "a1")
     cell.offer("b1")
     cell.await_finished("b1")  # The process is warm, so that it spends the timeout in the handler.
+    cell.await_effects("b1")  # A timeout of its own could otherwise kill the process under a1.
     cell.offer("a1 a2")
     cell.await_started("a1")
     if cell.promise.outcome is Outcome.DELAYED:  # Nothing shows when the timeout has passed.
@@ -24,7 +25,7 @@ def times_out(cell: Cell) -> None:
         cell.wait("the timeout passes", lambda: time.monotonic() > deadline)
     cell.check_trouble("timed_out|timeout")
     if cell.promise.outcome is Outcome.DEAD_LETTER:
-        cell.test.assertLessEqual(cell.director.started.count("a1"), 2)
+        cell.test.assertLessEqual(cell.director.started.count("a1"), 2, cell.describe())
         if cell.runner.handler or (cell.runner.application and not cell.policy.ignores_stop):  # It can be stopped.
             cell.wait("the handler is stopped", lambda: not cell.director.hanging())
     cell.recover()
