@@ -121,7 +121,8 @@ class Replays(Missed):
         self.sql.run("INSERT INTO outbox_events (type, payload, created_at, routed_at) "
                      f"VALUES ('b.old', '0', '{long_ago}', '{long_ago}')")
         self.cli("job", "enqueue", "a.job", "--queue", "other", "--delay", "1h")
-        version = {"invoice": ALL | {"from_beginning": True}, "stock": ALL, "old": {"on": "b.*", "from_beginning": True}}
+        version = {"invoice": ALL | {"from_beginning": True}, "stock": ALL,
+                   "old": {"on": "b.*", "from_beginning": True}}
         self.register(version)
         self.write(6, 7, 8)
         self.worker(version)
