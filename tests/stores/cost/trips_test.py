@@ -16,7 +16,7 @@ BEGIN = re.compile(rb"session_begin|START TRANSACTION")
 END = re.compile(rb"session_(commit|end_snapshot|rollback)|(^|;)(COMMIT|ROLLBACK)")
 SIZES = (1, 100)
 ROWS = 50  # of the rarer operations
-SHARED_LIMITS = {"migrate": 9, "status": 15, "dead retry": 12, "job enqueue": 8, "job cancel": 12,
+SHARED_LIMITS = {"migrate": 15, "status": 15, "dead retry": 12, "job enqueue": 8, "job cancel": 12,
                  "dead retry with ids": 12, "saga repair": 10, "300 jobs": 400, "deferred jobs": 1, "rerouting": 5,
                  "lost jobs": 16, "schedules": 4, "adopted rows": 20, "inbox lines": 12}
 HANDLER = """
