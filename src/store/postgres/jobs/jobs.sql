@@ -131,8 +131,6 @@ SET status = n.status,
   finished_at = CASE WHEN n.status <> 'pending' THEN n.now END,
   worker = CASE WHEN n.status <> 'pending' THEN d.worker END,
   serial_slot = NULL,
-  unique_key = CASE
-    WHEN n.status <> 'failed' OR d.on_failed <> 'halt' OR d.serial_key IS NULL THEN d.unique_key END,
   failure_code = n.failure_code,
   failure_detail = n.failure_detail,
   result = n.result
@@ -148,6 +146,19 @@ WHERE d.id = ANY (ARRAY[($2::uuid[])[n.place]])
   AND (d.cancel_requested_at IS NULL OR n.status <> 'pending')
   AND (NOT $14::boolean OR d.xmax = '0' OR d.xmax = d.xmin OR {{row_is_free}})
 RETURNING d.dispatch_id;
+
+-- name: jobs_release_unique_keys
+-- A job of $1 that its dispatch $2 has made a halting dead letter gives up its unique key. If
+-- jobs_record named that column, a trigger would check every job. Primary key.
+-- Only here: the other stores do this in jobs_record.
+UPDATE {schema}{prefix}outbox_deliveries AS d
+SET unique_key = NULL
+FROM unnest($1::uuid[], $2::uuid[]) AS n (id, dispatch_id)
+WHERE d.id = ANY (ARRAY[n.id])
+  AND d.dispatch_id IS NOT DISTINCT FROM n.dispatch_id
+  AND d.status IS NOT DISTINCT FROM 'failed'
+  AND d.on_failed = 'halt'
+  AND num_nulls(d.serial_key, d.unique_key) = 0;
 
 -- name: jobs_keep_results
 -- Stores the results $3 of those jobs $1 that their dispatch $2 has completed. It follows jobs_record

@@ -24,10 +24,15 @@ auto array_of(const std::vector<const JobUpdate*>& updates, Get get) {
   return values;
 }
 
-Call errors_call(const std::vector<const JobUpdate*>& rows) {
-  Call call{"jobs_keep_errors"};
+Call call_for_dispatches(std::string_view statement, const std::vector<const JobUpdate*>& rows) {
+  Call call{statement};
   call.parameters.uuids(array_of(rows, [](const auto& row) { return row.delivery_id.value(); }));
   call.parameters.uuids(array_of(rows, [](const auto& row) { return row.dispatch_id.value(); }));
+  return call;
+}
+
+Call errors_call(const std::vector<const JobUpdate*>& rows) {
+  auto call = call_for_dispatches("jobs_keep_errors", rows);
   for (const auto part : {&ErrorText::type, &ErrorText::message, &ErrorText::stack}) {
     call.parameters.texts(
         array_of(rows, [&](const auto& row) { return storable_text(row.error.*part); }));
@@ -102,16 +107,18 @@ class Recording {
     return call;
   }
 
-  /// The first call applies the ends, and a second one stores the results if there are any.
+  /// The first call applies the ends. Others follow for dead letters and for results.
   [[nodiscard]] std::vector<Call> record_calls() const {
     std::vector<Call> calls;
     calls.push_back(record_call());
     auto rows = first_;
+    std::erase_if(rows, [](const auto* each) { return each->status != DeliveryStatus::failed; });
+    if (!rows.empty()) calls.push_back(call_for_dispatches("jobs_release_unique_keys", rows));
+    rows = first_;
     std::erase_if(rows, [](const auto* update) { return update->result_json.empty(); });
     if (rows.empty()) return calls;
-    auto& parameters = calls.emplace_back(Call{"jobs_keep_results"}).parameters;
-    parameters.uuids(array_of(rows, [](const auto& row) { return row.delivery_id.value(); }));
-    parameters.uuids(array_of(rows, [](const auto& row) { return row.dispatch_id.value(); }));
+    auto& parameters =
+        calls.emplace_back(call_for_dispatches("jobs_keep_results", rows)).parameters;
     parameters.texts(array_of(rows, [](const auto& row) { return row.result_json; }));
     return calls;
   }
