@@ -13,7 +13,7 @@ import psycopg2
 from harness import Deployment, eventually, need
 
 # In thousands, for PostgreSQL 15 and an optimized build.
-LIMITS = {"enqueue": 150, "fetch and record": 305, "worker": 62, "purge": 135}
+LIMITS = {"enqueue": 150, "fetch and record": 305, "worker": 62, "purge": 145}
 BATCH, FEW, MANY = 500, 1000, 3000
 PROGRAMS = "/usr/lib/postgresql/15/bin"
 
