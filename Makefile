@@ -120,7 +120,7 @@ test-deps: ## Install the packages, servers and drivers that `make test-all` nee
 	scripts/fetch-librdkafka
 	scripts/fetch-sqlite
 
-test-all: test-deps ## Run the tests of CI, which add MySQL, the brokers, all clients and the packages
+test-all: test-deps ## Run all tests outside the parts, which add MySQL, the brokers, all clients and the packages
 	$(configure_tests)
 	$(build_targets) $(if $(labels),$(addprefix tests_,$(labels)),all)
 	scripts/run-tests --build-dir build/$(PRESET) $(T)
@@ -145,6 +145,9 @@ endef
 
 part-%:
 	$(call run_part,$*)
+
+part-slow: test-build
+	scripts/run-tests --build-dir build/$(PRESET) --slow
 
 part-php:
 	scripts/install-deps php

@@ -180,7 +180,8 @@ class OnServer(OnEachDatabase):
                 lambda: set(self.sql.run("SELECT max(leased_until) FROM outbox_partitions")) - renewals, 0.1))
         [(allowed,)] = self.sql.run("SHOW max_connections" if "pg_" in self.SESSION else "SELECT @@max_connections")
         for replica in replicas:
-            self.assertNotIn('"warning"', replica.log())
+            # With such frequent renewals, a busy machine is enough for the warning store_slow.
+            self.assertNotRegex(replica.log(), '"warning","kind":"(?!store_slow")')
             self.assertIn(f'"max_transactions":{int(allowed) // 4}', replica.log())
 
 
