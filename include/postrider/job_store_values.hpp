@@ -96,10 +96,16 @@ struct TakeRequest {
   milliseconds max_delay{0};
   /// By queue, the routes whose jobs are left for other workers. They keep their places in keys.
   std::map<std::string, std::vector<std::string>> passed_routes = {};
+  /// By queue, the names of the jobs that are left in the same way.
+  std::map<std::string, std::vector<std::string>> passed_jobs = {};
 
   [[nodiscard]] std::vector<std::string> passed_in(const std::string& queue) const {
     const auto found = passed_routes.find(queue);
     return found != passed_routes.end() ? found->second : std::vector<std::string>();
+  }
+  [[nodiscard]] std::vector<std::string> jobs_passed_in(const std::string& queue) const {
+    const auto found = passed_jobs.find(queue);
+    return found != passed_jobs.end() ? found->second : std::vector<std::string>();
   }
 };
 

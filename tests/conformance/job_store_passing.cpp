@@ -1,5 +1,5 @@
-// What a fetch leaves alone: the jobs behind a dead letter that halts its key, and those of routes
-// that the worker passes over.
+// What a fetch leaves alone: the jobs behind a dead letter that halts its key, and those of the
+// routes and names that the worker passes over.
 
 #include <string>
 #include <vector>
@@ -15,6 +15,15 @@ using ::testing::SizeIs;
 
 JobChange on_route(std::string route) {
   return [route = std::move(route)](NewDelivery& job) { job.route = route; };
+}
+
+JobChange with_job_name(std::string name) {
+  return [name = std::move(name)](NewDelivery& job) { job.job->policy.job = name; };
+}
+
+TakeRequest passing_names(TakeRequest request, std::vector<std::string> names) {
+  request.passed_jobs["mail"] = std::move(names);
+  return request;
 }
 
 TakeRequest passing(TakeRequest request, std::vector<std::string> routes) {
@@ -171,6 +180,30 @@ TEST_P(JobStoreConformance, A_route_that_was_passed_over_is_found_again_behind_a
     ASSERT_THAT(ids_of(batch), ElementsAre(id));
     record(completed(batch.tasks.front()));
   }
+}
+
+TEST_P(JobStoreConformance, The_jobs_of_a_passed_name_are_left_as_they_are) {
+  const auto plain = plant(with_job_name("index"));
+  const auto ordered = plant(with({with_job_name("index"), serial("order-1")}));
+  const auto other = plant(with_job_name("charge"));
+
+  const auto batch = take(passing_names(take_request(), {"index"}));
+
+  EXPECT_THAT(ids_of(batch), ElementsAre(other));
+  EXPECT_FALSE(batch.more);
+  EXPECT_THAT(ids_of(take()), ::testing::UnorderedElementsAre(plain, ordered));
+}
+
+TEST_P(JobStoreConformance, A_passed_name_is_found_again_after_its_route_has_caught_up) {
+  (void)plant_many(150, with_job_name("index"));
+  const auto charge = plant(with({on_route("invoices"), with_job_name("charge")}));
+  (void)plant_many(150, with_job_name("index"));
+  clock_.advance(std::chrono::seconds(2));
+  const auto without_route = passing(take_request(2), {"invoices"});
+  ASSERT_THAT(take(passing_names(without_route, {"index"})).tasks, IsEmpty());
+  ASSERT_THAT(take(passing_names(take_request(2), {"index", "charge"})).tasks, IsEmpty());
+
+  EXPECT_THAT(ids_of(take(passing_names(take_request(2), {"index"}))), ElementsAre(charge));
 }
 
 TEST_P(JobStoreConformance, Tenants_still_take_turns_while_a_route_is_passed_over) {

@@ -100,7 +100,7 @@ const std::vector<World>& all_worlds() {
        play_subscribers_world,
        25,
        {"halted_key_passed", "subscribers_share_no_slots", "passed_routes_fetched",
-        "lacked_job_put_off", "first_fetch_reads_no_pauses"}},
+        "passed_jobs_fetched", "lacked_job_put_off", "first_fetch_reads_no_pauses"}},
       {"reservations",
        play_reservations_world,
        60,

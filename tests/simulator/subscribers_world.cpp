@@ -2,6 +2,7 @@
 // lack a subscriber, or declare none. Subscribers hang, have backlogs and fail for good, the newer
 // worker is away for weeks, and an operator pauses them, and retries and discards dead letters.
 //
+// In some runs the three are plain jobs of two services that share a queue, and have no shares.
 // Calls of the store never fail here. The worker world checks what a core does when they do.
 #include <algorithm>
 #include <array>
@@ -46,6 +47,8 @@ class SubscribersWorld {
       workers_.front().declares_none = true;
       run.history.note("a worker has the handlers, but declares no subscriber");
     }
+    are_plain_jobs_ = workers_.back().lacks_last && choices.chance(30);
+    if (are_plain_jobs_) run.history.note("the jobs are enqueued, and belong to no subscriber");
   }
 
   void play() {
@@ -105,7 +108,8 @@ class SubscribersWorld {
     std::unique_ptr<JobStore> store;
     bool lacks_last = false;  ///< of the subscribers
     bool declares_none = false;
-    Instant away_until = {};  ///< Its fetches find nothing until then.
+    Instant away_until = {};            ///< Its fetches find nothing until then.
+    std::optional<Instant> refused_at;  ///< when its core has last heard of a missing handler
     std::multimap<Instant, core::WorkerInput> inputs;
     std::map<DispatchId, const Subscriber*> running;
   };
@@ -120,6 +124,10 @@ class SubscribersWorld {
     return !worker.lacks_last || &subscriber != &subscribers_.back();
   }
 
+  [[nodiscard]] bool has_shares(const Process& worker) const {
+    return !worker.declares_none && !are_plain_jobs_;
+  }
+
   void start(Process& worker) {
     WorkerInfo identity;
     identity.id = WorkerId(ids_.next());
@@ -130,7 +138,7 @@ class SubscribersWorld {
     worker.store = testing::make_memory_job_store(database_);
     core::worker_input::Begin begin;
     for (const auto& each : subscribers_) {
-      if (has(worker, each) && !worker.declares_none && !run_.planted("subscribers_share_no_slots"))
+      if (has(worker, each) && has_shares(worker) && !run_.planted("subscribers_share_no_slots"))
         begin.subscribers.push_back({each.route, queue_name});
     }
     step(worker, std::move(begin));
@@ -164,7 +172,7 @@ class SubscribersWorld {
     const auto id = row.id = DeliveryId(ids_.next());
     row.event_id = event.id;
     row.event_seq = tables().insert_event(std::move(event), "");
-    row.route = subscriber.route;
+    row.route = are_plain_jobs_ ? "@enqueue" : subscriber.route;
     row.status = DeliveryStatus::pending;
     row.timeout = 1h;
     row.available_at = run_.clock.wall();
@@ -189,7 +197,7 @@ class SubscribersWorld {
 
   void pause_or_resume() {
     auto& subscriber = choose_subscriber();
-    set_paused(subscriber, !subscriber.is_paused);
+    if (!are_plain_jobs_) set_paused(subscriber, !subscriber.is_paused);
   }
 
   void set_paused(Subscriber& subscriber, bool is_paused) {
@@ -295,6 +303,7 @@ class SubscribersWorld {
   void perform(Process& worker, core::worker_action::Take& take) {
     take.request.now = run_.clock.wall();
     if (run_.planted("passed_routes_fetched")) take.request.passed_routes.clear();
+    if (run_.planted("passed_jobs_fetched")) take.request.passed_jobs.clear();
     if (run_.now() < worker.away_until) take.request.queues.clear();
     core::worker_input::Taken taken{worker.store->take(take.request, no_wait_).value(), run_.now()};
     if (take.needs_pauses(taken.batch) && !run_.planted("first_fetch_reads_no_pauses"))
@@ -303,6 +312,10 @@ class SubscribersWorld {
     for (const auto& task : taken.batch.tasks) {
       if (has_to_wait(work_of(task)))
         run_.history.violate("G5", "job {} passes an earlier event", task.job.event_seq.value());
+      const bool knows_of_lack = worker.refused_at && run_.now() > *worker.refused_at &&
+                                 run_.now() < *worker.refused_at + refusal_delay;
+      if (are_plain_jobs_ && knows_of_lack && !has(worker, *work_of(task).subscriber))
+        run_.history.violate("G6", "a worker fetches {} again, which it lacks", task.job.job);
     }
     answer(worker, std::move(taken));
   }
@@ -325,6 +338,7 @@ class SubscribersWorld {
     if (!has(worker, subscriber)) {
       auto refusal = JobOutcome::snooze(refusal_delay);
       refusal.code = job_code::no_handler;
+      worker.refused_at = run_.now() + 1ms;
       return answer(worker, core::worker_input::Ended{task.dispatch_id, refusal});
     }
     run_.history.note("{} starts job {}", subscriber.job, task.job.event_seq.value());
@@ -334,7 +348,7 @@ class SubscribersWorld {
     worker.running.emplace(task.dispatch_id, &subscriber);
     const auto held = std::ranges::count_if(
         worker.running, [&](const auto& each) { return each.second == &subscriber; });
-    if (!worker.declares_none && 5 * static_cast<std::size_t>(held) > 4 * slots())
+    if (has_shares(worker) && 5 * static_cast<std::size_t>(held) > 4 * slots())
       run_.history.violate("G6", "{} holds {} of {} slots", subscriber.job, held, slots());
     const bool fails = std::exchange(subscriber.fails_next, false);
     worker.inputs.emplace(std::max<Instant>(run_.now() + job_time, subscriber.hangs_until),
@@ -376,7 +390,8 @@ class SubscribersWorld {
   void check_waits() {
     const auto bound = options_.poll + 4 * job_time;
     const auto hangs = [this](const Subscriber& each) { return run_.now() < each.hangs_until; };
-    const bool has_room = std::ranges::count_if(subscribers_, hangs) < 2 || slots() > 5;
+    const bool has_room =
+        !are_plain_jobs_ && (std::ranges::count_if(subscribers_, hangs) < 2 || slots() > 5);
     for (auto& subscriber : subscribers_) {
       const bool is_served = std::ranges::any_of(workers_, [&](const Process& worker) {
         return has(worker, subscriber) && !worker.declares_none &&
@@ -404,6 +419,7 @@ class SubscribersWorld {
   const std::shared_ptr<testing::MemoryDatabase> database_ =
       testing::make_memory_database(1, run_.clock, run_.random);
   std::vector<Subscriber> subscribers_;
+  bool are_plain_jobs_ = false;
   std::vector<Process> workers_;
   std::vector<Work> work_;  ///< in the order of events
 };

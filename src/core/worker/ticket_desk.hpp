@@ -46,6 +46,7 @@ class TicketDesk {
   [[nodiscard]] std::size_t waiting() const noexcept { return waiting_.size(); }
   [[nodiscard]] std::size_t asked() const noexcept { return asked_.size(); }
   [[nodiscard]] std::size_t held() const noexcept { return held_.size(); }
+  [[nodiscard]] bool holds(DispatchId id) const { return held_.contains(id); }
   /// Tickets whose dispatch this worker may have started without knowing it.
   [[nodiscard]] std::size_t doubtful() const noexcept;
 

@@ -9,11 +9,12 @@
 #include "core/jobs/job_expiry.hpp"
 #include "core/jobs/job_notices.hpp"
 #include "core/jobs/job_verdict.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::core {
 namespace {
 
-/// How long a worker passes over a subscriber that its handler lacks, whatever delay that asks for.
+/// How long a worker passes over the jobs that its handler lacks, whatever delay that asks for.
 constexpr milliseconds min_lack_pause{1000};
 constexpr milliseconds max_lack_pause{60'000};
 
@@ -154,7 +155,8 @@ void WorkerCore::on(worker_input::Ended& ended) {
   shares_.on_closed(attempt.job, attempt.stuck);
   if (shares_.has_left_jobs()) take_plan_.wake(step_.now());
   auto end = AttemptJudge::interpret(attempt, std::move(ended.end));
-  if (is_snooze(end, job_code::no_handler)) leave_to_other_workers(attempt.job, end);
+  if (is_snooze(end, job_code::no_handler))
+    leave_to_other_workers(attempt.job, ended.dispatch_id, end);
   capacity_.on_ended(attempt.job, attempt.started_at, end, attempts_.begun());
   gathering_.on_ended(attempt.started_at, step_.now());
   const bool has_company = running() > 0 || capacity_.more_is_due() || tickets_.waiting() > 0;
@@ -162,12 +164,15 @@ void WorkerCore::on(worker_input::Ended& ended) {
     tickets_.release(ended.dispatch_id);
 }
 
-// The delay applies to the subscriber in this worker, and not to the job, which another worker can
-// run at once.
-void WorkerCore::leave_to_other_workers(const Job& job, AttemptEnd& end) {
+// The delay applies to the job's subscriber or name in this worker, and not to the job, which
+// another worker can run at once.
+void WorkerCore::leave_to_other_workers(const Job& job, DispatchId dispatch_id, AttemptEnd& end) {
+  if (tickets_.holds(dispatch_id)) return;  // A broker would bring the job straight back.
   auto& delay = std::get<JobOutcome>(end).delay;
   const auto pause = std::clamp(delay.value_or(options_.poll), min_lack_pause, max_lack_pause);
-  if (shares_.on_refused(job, step_.now() + pause)) delay.reset();
+  const auto until = step_.now() + pause;
+  if (is_subscriber(job) ? shares_.on_refused(job, until) : missing_.on_refused(job, until))
+    delay.reset();
 }
 
 void WorkerCore::on(worker_input::Recorded& recorded) {

@@ -33,6 +33,7 @@
 #include "core/worker/fetch_pace.hpp"
 #include "core/worker/heartbeats.hpp"
 #include "core/worker/job_store_calls.hpp"
+#include "core/worker/missing_handlers.hpp"
 #include "core/worker/result_queue.hpp"
 #include "core/worker/running_attempts.hpp"
 #include "core/worker/slot_gathering.hpp"
@@ -99,7 +100,7 @@ class WorkerCore {
   void on(worker_input::Beaten& beaten);
   void on(worker_input::BeatFailed& failed);
   void admit(Task&& task, Instant asked_at, Call call);
-  void leave_to_other_workers(const Job& job, AttemptEnd& end);
+  void leave_to_other_workers(const Job& job, DispatchId dispatch_id, AttemptEnd& end);
   void release_strays(const HeartbeatAnswer& answer);
   void call_failed(Call call, const Error& error);
   void give_up(const Error& error);
@@ -155,6 +156,7 @@ class WorkerCore {
   AttemptJudge judge_;
   TakePlan take_plan_;
   SubscriberShares shares_;
+  MissingHandlers missing_;
   RunningAttempts attempts_;
   FetchCapacity capacity_;
   FetchPace pace_;

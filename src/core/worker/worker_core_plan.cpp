@@ -206,6 +206,7 @@ void WorkerCore::ask_fetch() {
   calls_.open(Call::fetch, info().id);
   capacity_.on_fetch(request.limit);
   shares_.on_fetch(request);
+  missing_.on_fetch(request, step_.now());
   request.worker = info().id;
   request.ageing = options_.ageing;
   request.max_delay = options_.poll;

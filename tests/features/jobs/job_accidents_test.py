@@ -11,6 +11,16 @@ from recorder import Recorder
 
 NO_RETRIES = JOB_ROUTE + "retry_delays = []\n"
 WAIT_FOR_GO = "echo $$ >> pids; until [ -e go ]; do sleep 0.05; done"
+# Its delay for other jobs would outlast the test.
+KNOWS_ONE_JOB = """
+import json, sys
+print('\\x1e{"type":"hello","protocol":1}', flush=True)
+for frame in map(json.loads, sys.stdin):
+    if frame["type"] == "run":
+        refusal = {"outcome": "snooze", "code": "no_handler", "delay_ms": 3_600_000}
+        answer = {"outcome": "done"} if frame["job"] == sys.argv[1] else refusal
+        print("\\x1e" + json.dumps({"type": "result", "id": frame["id"]} | answer), flush=True)
+"""
 
 
 class JobAccidents(Deployment):
@@ -19,6 +29,24 @@ class JobAccidents(Deployment):
         for _ in range(count):
             self.emit(type="parcel.packed")
         self.cli("relay")
+
+    def test_a_worker_leaves_the_jobs_that_it_lacks_to_another_service(self):
+        def start_service(known):
+            return self.worker("--stdio", "python3", "-c", KNOWS_ONE_JOB, known)
+
+        def enqueue(job):
+            self.cli("job", "enqueue", job, "--queue", "parcels")
+
+        start_service("index")
+        enqueue("charge")
+        eventually(lambda: self.sql("SELECT 1 FROM outbox_deliveries WHERE failure_code = 'no_handler'"))
+        for job in ("charge", "charge", "index"):
+            enqueue(job)
+        eventually(lambda: ("completed", 0) in self.jobs())
+        self.assertEqual(self.sql("SELECT sum(snoozes) FROM outbox_deliveries"), [(1,)])
+
+        start_service("charge")
+        self.await_completed(4)
 
     def handler(self, script):
         path = self.folder / "handler"

@@ -137,6 +137,7 @@ class JobTaker {
     max_bytes_ = request.max_bytes;
     for (const auto& share : request.queues) {
       passed_routes_ = request.passed_in(share.queue);
+      passed_jobs_ = request.jobs_passed_in(share.queue);
       auto waiting = pending([&](const JobEntry& entry) {
         return entry.job->transport == JobTransport::database &&
                entry.job->policy.queue == share.queue;
@@ -184,7 +185,8 @@ class JobTaker {
   }
 
   [[nodiscard]] bool is_passed(const JobEntry& entry) const {
-    return std::ranges::count(passed_routes_, entry.delivery->route) > 0;
+    return std::ranges::count(passed_routes_, entry.delivery->route) > 0 ||
+           std::ranges::count(passed_jobs_, entry.job->policy.job) > 0;
   }
 
   /// Less is sooner.
@@ -330,6 +332,7 @@ class JobTaker {
   IdGenerator& ids_;
   std::optional<WorkerId> worker_;
   std::vector<std::string> passed_routes_;  // of the queue that is being taken from
+  std::vector<std::string> passed_jobs_;
   std::size_t limit_;
   std::size_t max_bytes_ = 0;
   std::size_t bytes_ = 0;

@@ -18,6 +18,7 @@ using ::testing::UnorderedElementsAre;
 struct Asked {
   std::size_t at_most = 0;
   std::vector<std::string> passed_routes;
+  std::vector<std::string> passed_jobs;
 };
 
 class SharesScript : public WorkerScript {
@@ -39,7 +40,8 @@ class SharesScript : public WorkerScript {
       advance(milliseconds(10));
     }
     const auto request = take<worker_action::Take>().request;
-    return {std::min(request.queues.at(0).at_most, request.limit), request.passed_in("shipping")};
+    return {std::min(request.queues.at(0).at_most, request.limit), request.passed_in("shipping"),
+            request.jobs_passed_in("shipping")};
   }
 
   void bring(const std::string& job, std::size_t count, bool more = true,
@@ -270,6 +272,20 @@ TEST(SubscriberShares, A_lacked_subscriber_is_passed_over_and_its_job_is_due_at_
   script.bring("invoice", 0, false);
   script.live_for(std::chrono::seconds(15));
   EXPECT_THAT(script.next_fetch().passed_routes, IsEmpty());
+}
+
+TEST(MissingHandlers, A_refused_name_is_passed_over_and_its_job_is_due_at_once) {
+  SharesScript script({});
+  script.next_fetch();
+  script.bring("enqueued", 1, false);
+
+  script.end(1, lacks_handler());
+
+  EXPECT_EQ(script.record().at(0).available_in, milliseconds(1));
+  EXPECT_THAT(script.next_fetch().passed_jobs, ElementsAre("enqueued"));
+  script.bring("enqueued", 0, false);
+  script.live_for(std::chrono::seconds(15));
+  EXPECT_THAT(script.next_fetch().passed_jobs, IsEmpty());
 }
 
 TEST(SubscriberShares, A_lacked_type_does_not_stop_the_workers_own_subscriber) {

@@ -227,12 +227,12 @@ Result<TaskBatch> JobFetcher::fetch_due(const Fetch& fetch, bool is_idle_poll) {
   const auto& due = fetch.due;
   if (due && due->lanes.empty()) return TaskBatch();
   const bool sees_keys = due && std::ranges::any_of(due->lanes, &DueLanes::Lane::has_serial_key);
-  const bool passes_routes = std::ranges::any_of(
-      fetch.request.sources, [](const auto& source) { return !source.passed_routes.empty(); });
+  const bool passes_jobs = std::ranges::any_of(
+      fetch.request.sources, [](const auto& source) { return !source.passed.empty(); });
   const bool has_keys = keyed_fetches_left_ > 0;
   if (has_keys) --keyed_fetches_left_;
   const bool needs_finder = fetch.request.is_for_broker() || is_idle_poll || sees_keys ||
-                            passes_routes || (has_keys && (due || !finder_.trusts_due_order()));
+                            passes_jobs || (has_keys && (due || !finder_.trusts_due_order()));
   if (finder_fetches_left_ > 0) {
     --finder_fetches_left_;
   } else if (!needs_finder) {

@@ -162,28 +162,48 @@ Result<bool> BacklogSearch::Pass::read_on(LaneQueries& reads, Timestamp last_due
   return !from;
 }
 
-JobPlace BacklogSearch::Pass::start_for(const LaneQueries& reads) const {
+JobPlace BacklogSearch::Pass::earliest(const Places& behind,
+                                       const std::vector<std::string>& passed) const {
   auto start = end;
-  for (const auto& [route, place] : behind) {
-    if (!reads.passes(route)) start = std::min(start, place);
+  for (const auto& [name, place] : behind) {
+    if (!std::ranges::contains(passed, name)) start = std::min(start, place);
   }
   return start;
 }
 
+JobPlace BacklogSearch::Pass::start_for(const LaneQueries& reads) const {
+  const auto& passed = reads.passed();
+  return std::min(earliest(routes_behind, passed.routes), earliest(names_behind, passed.names));
+}
+
+// A job has both a route and a name. While a route catches up, the jobs of a passed name are
+// skipped from the place of that route on, and the other way round.
 void BacklogSearch::Pass::skip_to(const JobPlace& place, const LaneQueries& reads) {
-  for (const auto& route : reads.passed_routes())
-    behind.try_emplace(route, end);
+  const auto& passed = reads.passed();
+  const auto routes_start = earliest(routes_behind, passed.routes);
+  const auto names_start = earliest(names_behind, passed.names);
   end = std::max(end, place);
   counted = std::max(counted, end);
-  for (auto& [route, own] : behind) {
-    if (!reads.passes(route)) own = std::max(own, place);
-  }
+  const auto advance = [&](Places& behind, const auto& names, const JobPlace& skipped_from) {
+    for (auto& [name, own] : behind) {
+      if (!std::ranges::contains(names, name)) own = std::max(own, place);
+    }
+    std::erase_if(behind, [&](const auto& each) { return !(each.second < end); });
+    for (const auto& name : names) {
+      auto& own = behind.try_emplace(name, skipped_from).first->second;
+      own = std::min(own, skipped_from);
+    }
+  };
+  advance(routes_behind, passed.routes, names_start);
+  advance(names_behind, passed.names, routes_start);
 }
 
 void BacklogSearch::Pass::go_back(const JobPlace& place) {
   end = std::min(end, place);
-  for (auto& [route, own] : behind)
-    own = std::min(own, place);
+  for (auto* const behind : {&routes_behind, &names_behind}) {
+    for (auto& [name, own] : *behind)
+      own = std::min(own, place);
+  }
 }
 
 }  // namespace postrider::store::jobs

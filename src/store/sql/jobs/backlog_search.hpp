@@ -5,15 +5,16 @@
 /// The walk through the keys of turn_finder.hpp cannot do this alone. It sees a few keys in each
 /// fetch, so among thousands of blocked or sleeping keys a new job would wait for a whole lap.
 ///
-/// Halted jobs and those of passed routes are skipped like blocked ones, but their keys are not
+/// Halted jobs and those that are passed over are skipped like blocked ones, but their keys are not
 /// remembered. The backlog is read whole when the dead letters that halt keys have changed.
-/// Each route that has been passed over keeps the place where its search has stopped.
+/// Each route or name that has been passed over keeps the place where its search has stopped.
 /// While a long backlog is read again, new jobs are found behind the end that it had before.
 
 #include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "store/common/finders/serial_backlog.hpp"
 #include "store/sql/jobs/lane_queries.hpp"
@@ -34,16 +35,21 @@ class BacklogSearch {
  private:
   class StartableJobs;
 
+  using Places = std::map<std::string, JobPlace>;
+
   /// One reading of the lane from its front.
   struct Pass {
     SerialBacklog skipped;
-    JobPlace end;                            ///< of `skipped`
-    std::map<std::string, JobPlace> behind;  ///< the routes for which it ends earlier
-    JobPlace counted;                        ///< the farthest `end` so far
+    JobPlace end;          ///< of `skipped`
+    Places routes_behind;  ///< the routes for which it ends earlier
+    Places names_behind;   ///< the same for the names of jobs
+    JobPlace counted;      ///< the farthest `end` so far
     bool is_unfinished = false;
 
     /// Returns whether it has reached the end of the lane.
     Result<bool> read_on(LaneQueries& reads, Timestamp last_due_at, StartableJobs& startable);
+    [[nodiscard]] JobPlace earliest(const Places& behind,
+                                    const std::vector<std::string>& passed) const;
     [[nodiscard]] JobPlace start_for(const LaneQueries& reads) const;
     void skip_to(const JobPlace& place, const LaneQueries& reads);
     void go_back(const JobPlace& place);

@@ -28,7 +28,7 @@ WHERE d.queue = :queue AND {has_pending_fairness_key}
 -- piece: waiting_job_columns
 -- In the order of `read_waiting_job`.
 d.available_at, d.id, d.queue, d.serial_key, d.serial_limit, d.fairness_key,
-  d.timeout_ms, d.status, d.transport, d.priority, d.route, d.event_seq, d.on_failed
+  d.timeout_ms, d.status, d.transport, d.priority, d.route, d.event_seq, d.on_failed, d.job
 
 -- piece: slice_of_lane
 -- It ends by a count, because PostgreSQL reads past a place while the times are equal.
@@ -38,7 +38,7 @@ ORDER BY d.available_at, d.id
 LIMIT :jobs
 
 -- piece: is_not_passed
-(s.route {in :passed_routes}) IS NOT TRUE
+(s.route {in :passed_routes} OR s.job {in :passed_names}) IS NOT TRUE
 
 -- piece: first_of_fairness_key
 -- With a constant for the transport, PostgreSQL may read the whole lane in place of the key.

@@ -7,13 +7,14 @@
 ///     dispatch  one transaction   locks, checks again, dispatches  Dispatched
 ///
 /// Only the last step keeps order, limits and rates, so a stale plan can cost nothing but time.
-/// The routes that a fetch passes over are the finder's alone, which then names each job to try.
+/// Only the finder knows what a fetch passes over, and it then names each job to try.
 
 #include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <postrider/job_store_values.hpp>
@@ -28,14 +29,24 @@ inline constexpr std::size_t max_fetched_jobs = 1000;
 /// When two fetches want one slot of a serial key, the unique index ends one, which tries again.
 inline constexpr int max_fetch_tries = 5;
 
+/// The jobs of a queue that a fetch leaves for other workers.
+struct PassedJobs {
+  std::vector<std::string> routes;
+  std::vector<std::string> names;
+
+  [[nodiscard]] bool empty() const { return routes.empty() && names.empty(); }
+};
+
 /// A `TakeRequest` or a `HandOutRequest`.
 struct FetchRequest {
   explicit FetchRequest(const TakeRequest& request)
       : FetchRequest(request.limit, request.now, request.max_bytes, request.max_delay) {
     worker = request.worker;
     ageing = request.ageing;
-    for (const auto& [queue, at_most] : request.queues)
-      sources.push_back({queue, std::min(at_most, limit), request.passed_in(queue)});
+    for (const auto& [queue, at_most] : request.queues) {
+      PassedJobs passed{request.passed_in(queue), request.jobs_passed_in(queue)};
+      sources.push_back({queue, std::min(at_most, limit), std::move(passed)});
+    }
   }
   explicit FetchRequest(const HandOutRequest& request)
       : FetchRequest(request.limit, request.now, request.max_bytes, request.max_delay) {
@@ -48,7 +59,7 @@ struct FetchRequest {
   struct Source {
     std::string name;  ///< of a queue or a broker route
     std::size_t at_most = 0;
-    std::vector<std::string> passed_routes = {};
+    PassedJobs passed = {};
   };
   std::optional<WorkerId> worker;
   std::vector<Source> sources;

@@ -86,14 +86,14 @@ Result<void> JobFinder::plan_source(FetchSession& session, FetchRequest::Source 
     const auto left = source.at_most - std::min(planned, source.at_most);
     const auto wanted = std::min({left, tokens, open_.room});
 
-    const bool passes_routes = !source.passed_routes.empty();
-    state.has_keys = state.has_keys || passes_routes;
+    const bool passes_jobs = !source.passed.empty();
+    state.has_keys = state.has_keys || passes_jobs;
     auto& offer = open_.offers.emplace_back(
         Offer{state, state.due, state.has_keys, state.due == open_.max_counted});
-    if (state.has_keys && wanted > 0 && (state.due > 1 || passes_routes)) {
-      LaneQueries reads(session, state, open_.plan.now, source.passed_routes);
+    if (state.has_keys && wanted > 0 && (state.due > 1 || passes_jobs)) {
+      LaneQueries reads(session, state, open_.plan.now, source.passed);
       POSTRIDER_TRY(choose_by_keys(reads, wanted, offer));
-    } else if (!passes_routes) {
+    } else if (!passes_jobs) {
       select_front(offer, source.at_most);
     }
     if (bucket && wanted > 0 && offer.jobs > 0) open_.plan.rated_queues.insert(state.first.queue);
@@ -137,7 +137,7 @@ Result<void> JobFinder::choose_by_keys(LaneQueries& reads, std::size_t wanted, O
   using Choice = LaneTurns::Choice;
   const auto& state = offer.state;
   auto& memory = lanes_[state.lane];
-  const bool may_take_front = reads.passed_routes().empty();
+  const bool may_take_front = reads.passed().empty();
   offer.took_turns = true;
   auto chosen = POSTRIDER_TRY(memory.turns.choose(reads, wanted, open_.plan.now));
   const auto choice = memory.turns.last_choice();

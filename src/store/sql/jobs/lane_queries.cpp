@@ -18,6 +18,7 @@ enum LaneColumn : std::uint8_t {
   priority_column,
   route_column
 };
+constexpr int job_name_column = waiting_job_columns - 1;
 
 /// A serial key's running jobs stand before those that may start, so a read takes some more.
 constexpr std::size_t running_allowance = 4;
@@ -44,8 +45,9 @@ bool is_due_in_lane(const Query& row, const JobLane& lane, Timestamp now) {
          row.integer(priority_column) == lane.priority;
 }
 
-bool LaneQueries::passes(const std::string& route) const {
-  return std::ranges::find(passed_routes_, route) != passed_routes_.end();
+bool LaneQueries::is_passed(const Query& row) const {
+  return !passed_.empty() && (std::ranges::contains(passed_.routes, row.text(route_column)) ||
+                              std::ranges::contains(passed_.names, row.text(job_name_column)));
 }
 
 AnyQuery LaneQueries::in_lane(std::string_view statement, const JobPlace& from) {
@@ -59,7 +61,7 @@ Result<WaitingJobs> LaneQueries::front(std::size_t limit) {
   return in_lane("fetch_front", start_).bind(":jobs", as_limit(limit)).all([&](const Query& row) {
     if (std::exchange(is_first, false)) priority_ = row.integer(priority_column);
     auto job = read_waiting_job(row);
-    job.is_passed = !passed_routes_.empty() && passes(row.text(route_column));
+    job.is_passed = is_passed(row);
     return job;
   });
 }
@@ -71,7 +73,7 @@ Result<std::optional<JobPlace>> LaneQueries::place_after(const JobPlace& from, s
 Result<WaitingJobs> LaneQueries::keyless(const JobPlace& from, std::size_t jobs,
                                          std::size_t limit) {
   auto rows = in_lane("fetch_keyless", from);
-  rows.bind_list(":passed_routes", passed_routes_);
+  rows.bind_list(":passed_routes", passed_.routes).bind_list(":passed_names", passed_.names);
   return rows.bind(":jobs", as_limit(jobs)).bind(":limit", as_limit(limit)).all(read_waiting_job);
 }
 
@@ -79,7 +81,7 @@ Result<WaitingJobs> LaneQueries::without_keys(const std::vector<std::string>& ke
                                               const JobPlace& from, std::size_t jobs,
                                               std::size_t limit) {
   auto rows = in_lane("fetch_without_keys", from);
-  rows.bind_list(":passed_routes", passed_routes_);
+  rows.bind_list(":passed_routes", passed_.routes).bind_list(":passed_names", passed_.names);
   rows.bind(":queue", queue_).bind_list(":keys", keys).bind(":jobs", as_limit(jobs));
   return rows.bind(":limit", as_limit(limit)).all(read_waiting_job);
 }
@@ -196,8 +198,7 @@ Result<SerialJobs> LaneQueries::first_serial_jobs(const std::string& queue,
 }
 
 LaneQueries::Row LaneQueries::read_row(const Query& row, KeyKind kind) const {
-  const bool is_passed = !passed_routes_.empty() && passes(row.text(route_column));
-  return {read_waiting_job(row), is_due_in_lane(row, lane_, now_) && !is_passed,
+  return {read_waiting_job(row), is_due_in_lane(row, lane_, now_) && !is_passed(row),
           kind == KeyKind::serial && row.integer(waiting_job_columns) != 0};
 }
 

@@ -2,7 +2,6 @@
 /// \file
 /// The reads of a lane of jobs, on any SQL database.
 
-#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -14,7 +13,7 @@
 namespace postrider::store::jobs {
 
 /// The length of the piece `waiting_job_columns`, which the next three functions read.
-inline constexpr int waiting_job_columns = 13;
+inline constexpr int waiting_job_columns = 14;
 inline constexpr int event_seq_column = 11;
 [[nodiscard]] JobPlace read_job_place(const Query& row);
 [[nodiscard]] WaitingJob read_waiting_job(const Query& row);
@@ -31,14 +30,13 @@ struct SerialJobs {
 /// The number of the dead letters that halt keys, and a sum of their events' numbers.
 using HaltChecksum = std::pair<std::int64_t, std::int64_t>;
 
-/// Ownership: borrows the session and the routes.
+/// Ownership: borrows the session.
 class LaneQueries final : public LaneReads {
  public:
-  /// Nothing before the first job of `state` is read. Only `front` returns jobs of `passed_routes`.
-  LaneQueries(FetchSession& session, const LaneState& state, Timestamp now,
-              std::span<const std::string> passed_routes = {})
+  /// Nothing before the first job of `state` is read. Only `front` returns the `passed` jobs.
+  LaneQueries(FetchSession& session, const LaneState& state, Timestamp now, PassedJobs passed = {})
       : session_(session),
-        passed_routes_(passed_routes),
+        passed_(std::move(passed)),
         lane_(state.lane),
         now_(now),
         start_(state.first.place),
@@ -49,8 +47,7 @@ class LaneQueries final : public LaneReads {
   [[nodiscard]] Timestamp now() const { return now_; }
   /// The queue of the lane's first job.
   [[nodiscard]] const std::string& queue() const { return queue_; }
-  [[nodiscard]] std::span<const std::string> passed_routes() const { return passed_routes_; }
-  [[nodiscard]] bool passes(const std::string& route) const;
+  [[nodiscard]] const PassedJobs& passed() const { return passed_; }
 
   Result<WaitingJobs> front(std::size_t limit) override;
   Result<std::vector<std::string>> keys_after(KeyKind kind, const std::string& after,
@@ -79,6 +76,7 @@ class LaneQueries final : public LaneReads {
     bool is_halted = false;
   };
 
+  [[nodiscard]] bool is_passed(const Query& row) const;
   AnyQuery in_lane(std::string_view statement, const JobPlace& from);
   Result<std::vector<std::string>> key_entries(KeyKind kind, const std::string& after,
                                                std::size_t limit);
@@ -92,7 +90,7 @@ class LaneQueries final : public LaneReads {
                                         const std::vector<std::string>& keys, std::size_t limit);
 
   FetchSession& session_;
-  std::span<const std::string> passed_routes_;
+  PassedJobs passed_;
   JobLane lane_;
   Timestamp now_;
   JobPlace start_;
