@@ -118,6 +118,14 @@ class Payloads(WithDatabase):
         postrider.reschedule_job(self.db, postrider.enqueue(self.db, "a", delay=60), delay=-0.5)
         self.assertEqual(len(run_jobs(self.worker, self.db)), 2)
 
+    def test_a_definition_without_a_type_keeps_the_payload_of_a_job_that_is_enqueued_by_name(self):
+        job, payloads = Job("export", timeout=30), []
+        self.worker.job(job)(lambda attempt: payloads.append(attempt.payload))
+        postrider.enqueue(self.db, "export", {"customer": 7})
+        postrider.enqueue(self.db, job)
+        run_jobs(self.worker, self.db)
+        self.assertEqual(payloads, [{"customer": 7}, None])
+
     def test_a_call_overrides_the_defaults_of_its_definition(self):
         job = Job("a", int, queue="q", timeout=5, backoff=Backoff(2, 3, 10, 0.25), max_attempts=4)
         postrider.enqueue(self.db, job, 1)

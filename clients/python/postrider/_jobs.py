@@ -21,7 +21,8 @@ class Job(Generic[P]):
     """Ties a job's name to the type of its payload and to its default options.
 
     Pass it in place of the name to `enqueue` and to `Worker.job`. The type is a dataclass, a TypedDict, a Pydantic
-    model, or a type of JSON such as `list[int]`. Without a type, the job has no payload.
+    model, or a type of JSON such as `list[int]`. Without a type, the definition takes no payload, and a job that is
+    enqueued by name arrives with its payload as plain JSON.
 
     `enqueue` raises InvalidPayload for a payload that would not arrive equal. If a worker gets one that does not fit,
     the job waits for a newer worker, with the code `invalid_payload`.

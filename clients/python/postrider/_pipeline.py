@@ -67,7 +67,7 @@ class Pipeline:
         try:
             if subscriber and (event_type := subscriber.types.get(attempt.type)):
                 attempt.payload = event_type.decode(attempt)
-            elif definition and (definition._codec or not subscriber):
+            elif definition and (definition._codec or (not subscriber and attempt.body == b"{}")):
                 attempt.payload = definition._decode(attempt)
             elif attempt.job is None and (event_type := self.event_types.get(attempt.type)):
                 attempt.payload = event_type.decode(attempt)
