@@ -190,7 +190,16 @@ Result<void> apply_grants(std::unique_ptr<Database> database, const GrantPlan& p
     for (std::size_t i = 0; i < plan.statements.size(); ++i) {
       const auto name = fmt::format("grants_{}", i + 1);
       const auto done = Tables(open.session()).run({name, plan.statements[i], {}, {}});
-      if (!done) return done.error();
+      if (done) continue;
+      auto error = done.error();
+      if (error.code == ErrorCode::permission_denied) {
+        error.message =
+            "this user may not create the roles or grant their privileges. Use the owner of the "
+            "tables, with CREATEROLE on PostgreSQL, and with CREATE ROLE and GRANT OPTION on "
+            "MySQL. "
+            "`postrider migrate --grants --print` writes the statements for an administrator.";
+      }
+      return error;
     }
     return {};
   });

@@ -109,6 +109,11 @@ class OnPostgres(servers.Postgres):
         self.sql(f"ALTER ROLE {self.name}_relay REPLICATION")
         self.assertIn("relay has REPLICATION", self.cli("doctor", "--grants", "--strict", code=1))
 
+    def test_a_user_that_cannot_create_roles_is_told_what_it_needs(self):
+        self.sql(f"CREATE USER {self.name}_renter IN ROLE pg_read_all_data")
+        self.act_as(f"{self.name}_renter")
+        self.assertIn("CREATEROLE", self.cli("migrate", "--grants", code=77))
+
     def test_S39_a_stranger_cannot_write_leases_and_a_grant_to_everybody_is_reported(self):
         self.cli("migrate", "--grants")
         self.sql(f"CREATE USER {self.name}_stranger")
