@@ -19,7 +19,7 @@ WHERE s.name = :name;
 
 -- name: job_schedules_troubled
 -- Those that have a problem or are late. One that no running worker declares has been removed from
--- the code, unless no worker runs at all. Reads the table.
+-- the code, unless no worker serves its queue. Reads the table.
 SELECT s.name, s.cron, s.time_zone, s.job, s.queue, s.next_at, s.declared_until, s.paused_at,
   s.last_slot_at, s.last_job_id, s.problem
 FROM {schema}{prefix}outbox_job_schedules AS s
@@ -32,7 +32,8 @@ WHERE s.paused_at IS NULL
       SELECT 1
       FROM {schema}{prefix}outbox_workers AS w
       WHERE w.state IN ('running', 'quiet', 'stopping')
-        AND w.last_seen_at > :before))
+        AND w.last_seen_at > :before
+        AND replace(w.queues, replace('"q"', 'q', s.queue), '') <> w.queues))
 ORDER BY s.next_at, s.name
 LIMIT 20;
 

@@ -1,13 +1,27 @@
 #include <algorithm>
 #include <string>
 
+#include <fmt/format.h>
+
 #include <postrider/schedule.hpp>
 
+#include "base/words.hpp"
 #include "features/common/backlog_source.hpp"
 #include "features/schedules/commands.hpp"
 #include "tables/job_schedule_table.hpp"
 
 namespace postrider::cli {
+namespace {
+
+std::string advice_for_late_schedule(const tables::JobScheduleState& state, Timestamp now) {
+  if (!state.is_undeclared(now)) return "Start a worker that has the database role `jobs`.";
+  return fmt::format(
+      "Start the worker that declares it. If it has been removed from the code, run `postrider "
+      "schedule delete {}`.",
+      shell_word(state.schedule.name));
+}
+
+}  // namespace
 
 // Only late schedules have a backlog.
 // A schedule of the database that is not configured here may have been removed on purpose.
@@ -24,7 +38,7 @@ Result<Backlogs> read_schedule_backlogs(BacklogSource& source) {
                         .oldest_age = source.age_of(each.next_at),
                         .blocked = !is_late,
                         .last_failure = is_late ? "No worker has fired it on time." : each.problem,
-                        .advice = is_late ? "Start a worker that has the database role `jobs`."
+                        .advice = is_late ? advice_for_late_schedule(each, source.now)
                                           : "Set it again, or run `postrider schedule delete`."});
   }
   if (source.settings.schedules.empty()) return backlogs;

@@ -1,6 +1,7 @@
 """Schedules that handlers declare, or that are set at run time. No relay runs."""
 
 import json
+import time
 
 import servers
 from harness import Deployment, eventually
@@ -64,6 +65,17 @@ class Schedules:
         self.sql(f"UPDATE outbox_job_schedules SET declared_until = '{self.PAST}' WHERE name = 'report'")
         eventually(lambda: self.states() == {"other": "active"})
         self.assertEqual(len(self.sql("SELECT 1 FROM outbox_deliveries")), 4)
+
+    def test_the_schedule_of_a_service_that_is_down_is_late_although_another_service_runs(self):
+        self.assertEqual(self.work(report(1, queue="billing")).stop(), 0)
+        self.work()
+        self.pass_a_slot()
+        days_ago = self.PAST.replace("2020-06-01", time.strftime("%F", time.gmtime(time.time() - 2 * 86400)))
+        self.sql(f"UPDATE outbox_job_schedules SET declared_until = '{days_ago}'")
+        self.assertIn("postrider schedule delete report", self.cli("check", code=1))
+
+        self.cli("schedule", "delete", "report")
+        self.cli("check")
 
     def test_commands_and_a_broken_schedule_that_stops_no_other(self):
         self.assertIn("minute", self.cli("schedule", "set", "a", "--cron", "61 * * * *", code=65))
