@@ -110,6 +110,29 @@ TEST_F(PostgresPool, Objects_of_two_schemas_share_a_connection_and_use_their_own
   EXPECT_EQ(pids.size(), 1U);
 }
 
+TEST_F(PostgresPool, A_connection_that_many_stores_have_left_is_closed_with_their_plans) {
+  options_.pool = make_connection_pool({.serves_many_stores = true});
+  const auto pid_of = [&](int store, const std::function<void()>& meanwhile = {}) {
+    options_.names.prefix = "t" + std::to_string(store) + "_";
+    return pid(1min, meanwhile).value();
+  };
+  const auto home = pid_of(0);
+  for (int store = 1; store < 20; ++store)
+    ASSERT_EQ(pid_of(store), home);
+  const auto displace = [&](int stores) {
+    pid_of(0, [&] {
+      for (int store = 1; store <= stores; ++store)
+        EXPECT_NE(pid_of(store), home);
+    });
+    pid_of(0);
+  };
+
+  displace(4);
+  EXPECT_EQ(pid_of(19), home);
+  displace(12);
+  EXPECT_NE(pid_of(19), home);
+}
+
 TEST_F(PostgresPool, Each_borrower_has_its_own_planner_settings) {
   database_->open_session()->run(
       "ALTER TABLE outbox_events ADD CHECK (current_setting('enable_seqscan') = 'off')");

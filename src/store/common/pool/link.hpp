@@ -48,8 +48,9 @@ struct Link {
   [[nodiscard]] virtual bool is_closed_by_server() = 0;
 
   ServerFacts server;
-  std::size_t host = 0;    ///< its index among the hosts of the URL
-  std::size_t stores = 0;  ///< how many stores of a pool have it as their home
+  std::size_t host = 0;           ///< its index among the hosts of the URL
+  std::size_t stores = 0;         ///< how many stores of a pool have it as their home
+  std::size_t former_stores = 0;  ///< how many have moved to another home
 };
 
 /// Connects with the current secrets. It tries the hosts of the URL from `first_host` on.

@@ -169,9 +169,11 @@ void LinkPool::lend(Entry& entry, Waiter& waiter) {
   entry.request = request;
   entry.since = pool_time();
   if (request.tables != 0 && entry.is_shared() && entry.stores.insert(request.tables).second) {
+    entry.former_stores.erase(request.tables);
     std::size_t stores = 0;
     for (auto& other : entries_) {
-      if (&other != &entry) other.stores.erase(request.tables);
+      if (&other != &entry && other.stores.erase(request.tables) > 0)
+        other.former_stores.insert(request.tables);
       stores += other.stores.size();
     }
     has_homes_ |= stores > max_stores_without_homes;
@@ -180,6 +182,7 @@ void LinkPool::lend(Entry& entry, Waiter& waiter) {
     }
   }
   entry.link->stores = entry.stores.size();
+  entry.link->former_stores = has_homes_ ? entry.former_stores.size() : 0;
   waiter.answer.emplace(entry.link.get());
   waiter.answered.notify_one();
 }

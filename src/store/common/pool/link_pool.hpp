@@ -80,6 +80,7 @@ class LinkPool final : private ServerBudget::Pool {
     Duration used{};  ///< since `measured_since`
     bool is_retired = false;
     std::set<std::size_t> stores = {};  ///< whose home it is
+    std::set<std::size_t> former_stores = {};
     Instant opened_at = since;
 
     [[nodiscard]] bool is_shared() const { return loan != Loan::session && loan != Loan::listener; }

@@ -28,9 +28,6 @@ namespace statements = sql::store_postgres;
 /// xid8 and pg_current_snapshot came with 13.
 constexpr int least_server_version = 130'000;
 constexpr int most_partitions = 1024;
-/// Some texts are built at run time, so a pooled session could otherwise grow for ever.
-constexpr std::size_t max_prepared_statements = 2000;
-constexpr std::size_t prepared_statements_per_store = 60;
 
 constexpr std::string_view begin_statement = "session_begin";
 constexpr std::string_view commit_statement = "session_commit";
@@ -130,10 +127,7 @@ void PostgresConnection::close(bool doubts_host) noexcept {
 
 void PostgresConnection::give_back() noexcept {
   if (!link_ || borrower_.keeps_session() || in_transaction()) return;
-  if (PQtransactionStatus(handle()) != PQTRANS_IDLE ||
-      link_->prepared.size() >
-          max_prepared_statements + link_->stores * prepared_statements_per_store)
-    return close();
+  if (PQtransactionStatus(handle()) != PQTRANS_IDLE || link_->caches_too_much()) return close();
   link_ = nullptr;
   borrower_.give_back();
 }

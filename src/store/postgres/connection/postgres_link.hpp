@@ -38,6 +38,12 @@ struct PostgresLink final : Link {
     return prefixes.try_emplace({names.schema + '.' + names.prefix, tuned}, next).first->second;
   }
 
+  /// Only closing the connection frees what the server has cached for a store that has moved on.
+  /// Some texts are built at run time, so the statements of one store could also grow for ever.
+  [[nodiscard]] bool caches_too_much() const {
+    return former_stores > 4 + stores / 4 || prepared.size() > 2000 + 60 * stores;
+  }
+
   ConnectionHandle handle;
   SessionSetup setup;
   bool is_tuned = false;  ///< by session_tune
