@@ -524,7 +524,7 @@ class Handlers {
   [[nodiscard]] Result<void> check_job(std::string_view job) const;
   [[nodiscard]] std::vector<std::string> jobs() const;
 
-  /// How long a task waits that has come to a worker without a handler for it.
+  /// How long a worker leaves the jobs for which it has no handler to other workers.
   static constexpr milliseconds no_handler_delay{15'000};
 
   /// Runs one attempt to its end, and turns whatever comes out into an outcome.
