@@ -137,6 +137,14 @@ void end_guard(const Transaction& tx, Leftovers& leftovers) {
   blame_handler(released);
 }
 
+/// A deferred constraint fails only at the commit. That is retried like a failure of the handler's
+/// own statement, since another handler may yet write the row that it refers to.
+JobOutcome outcome_of_failed_commit(const std::exception_ptr& thrown) {
+  auto outcome = outcome_of_thrown(thrown);
+  if (outcome.kind != JobOutcome::Kind::fail) return outcome;
+  return JobOutcome::retry(job_code::handler_error, outcome.detail);
+}
+
 JobOutcome partly_committed() {
   return JobOutcome::fail(partly_committed_code,
                           "the handler has committed a part of its work. Fix it, repair the "
@@ -243,6 +251,7 @@ struct HandlerConnections::Call {
   JobOutcome outcome = JobOutcome::done();
   Leftovers leftovers = {};
   bool is_marked = false;
+  bool has_returned = false;
   bool is_undone = false;  ///< although it has succeeded
 
   /// Returns false for a duplicate.
@@ -261,6 +270,7 @@ struct HandlerConnections::Call {
     const auto handler = [&] { return message.effect->apply(handle, tx, *message.event); };
     outcome = run_watched(tx, handler, leftovers);
     if (outcome.kind != JobOutcome::Kind::done) return false;
+    has_returned = true;
     end_guard(tx, leftovers);
     if (is_marked) client::mark_finished(tx, *message.receipt);
     return true;
@@ -309,7 +319,9 @@ std::vector<HandlerConnections::Answer> HandlerConnections::apply_in_turn(const 
     run(Caller::handler, first.effect->connector.connect, is_new, work, is_lost);
   } catch (...) {
     commits = false;
-    if (calls.size() == 1) calls.front().outcome = outcome_of_thrown(std::current_exception());
+    const auto outcome_of =
+        calls.front().has_returned ? outcome_of_failed_commit : outcome_of_thrown;
+    if (calls.size() == 1) calls.front().outcome = outcome_of(std::current_exception());
   }
   if (calls.size() == 1) return {{conclude(calls.front(), is_lost)}};
   if (calls.back().outcome.kind != JobOutcome::Kind::done)

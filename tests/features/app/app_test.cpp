@@ -550,6 +550,23 @@ TEST_P(AppOnPostgres, A_handler_may_leave_a_result_unread_but_not_a_failed_one) 
   EXPECT_THAT(notes_of(app), ElementsAre(1));
 }
 
+TEST_P(AppOnPostgres, A_handler_is_retried_if_a_deferred_constraint_refuses_its_commit) {
+  auto app = open();
+  app.job(note_job, [](pg_conn* db, const Placed& placed) {
+    note(db, placed);
+    execute(db, "INSERT INTO children VALUES (1)");
+  });
+  app.transact([](const Transaction& tx) {
+    execute(tx, "CREATE TABLE parents (id int PRIMARY KEY)");
+    execute(tx, "CREATE TABLE children (parent int REFERENCES parents INITIALLY DEFERRED)");
+  });
+  enqueue_note(app, 1);
+  expect_thrown([&] { run_jobs(app); }, "children_parent_fkey");
+  app.transact([](const Transaction& tx) { execute(tx, "INSERT INTO parents VALUES (1)"); });
+  EXPECT_EQ(run_jobs(app, {.advance = 1h}).size(), 1U);
+  EXPECT_THAT(notes_of(app), ElementsAre(1));
+}
+
 TEST_P(AppOnPostgres, A_handler_may_drop_the_prepared_statements) {
   auto app = open();
   app.job(note_job, [](pg_conn* db, const Placed& placed) {

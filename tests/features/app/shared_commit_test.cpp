@@ -106,7 +106,7 @@ TEST_F(SharedCommit, Waiting_handlers_share_commits_and_each_has_its_own_outcome
 
   EXPECT_LT(std::ssize(transactions), calls - 20);
   EXPECT_EQ(committed("outbox_deliveries WHERE status = 'completed'"), 76);
-  EXPECT_EQ(committed("outbox_deliveries WHERE status = 'pending' AND attempts = 1"), 12);
+  EXPECT_EQ(committed("outbox_deliveries WHERE status = 'pending' AND attempts = 1"), 16);
   EXPECT_EQ(committed("outbox_deliveries WHERE failure_detail LIKE '%FOREIGN KEY%'"), 4);
   EXPECT_EQ(committed("outbox_deliveries WHERE failure_code = 'no_paper'"), 4);
   EXPECT_EQ(committed("outbox_deliveries WHERE failure_code = 'partly_committed'"), 4);
