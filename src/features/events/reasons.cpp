@@ -331,8 +331,8 @@ Result<Reasons> Explainer::of_pending_job(const JobDetail& job) {
       job.snoozes + job.interruptions > 2) {
     reasons.push_back({"released_repeatedly",
                        fmt::format("It keeps losing the database, and has been released {} times "
-                                   "without using an attempt. Check the limits of the database "
-                                   "and its pooler.",
+                                   "without using an attempt. Check the address that its handler "
+                                   "connects to, and the limits of the database and its pooler.",
                                    job.snoozes + job.interruptions)});
   }
   add_wait(job.delivery, true, reasons);

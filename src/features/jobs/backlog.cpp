@@ -82,7 +82,8 @@ observe::Backlog refused_backlog(const std::string& job, std::string_view code,
               unreadable ? "cannot read this job's payload" : "lose the database in this job"),
           .advice = fmt::format("{} See `postrider job list --job {}`.",
                                 unreadable ? "Deploy a handler that can."
-                                           : "Check the limits of the database and its pooler.",
+                                           : "Check the address that its handler connects to, and "
+                                             "the limits of the database and its pooler.",
                                 job)};
 }
 

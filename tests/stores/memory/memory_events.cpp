@@ -10,9 +10,7 @@ namespace {
 
 Error taken(std::string_view what) {
   return {ErrorCode::already_exists, Disposition::reject,
-          std::string(what) +
-              " is already in use. Nothing was written; use a unique value for each event.",
-          "memory", ""};
+          std::string(what) + " is already in use. Use another key.", "memory", ""};
 }
 
 Event to_event(const NewEvent& written, EventId id, Timestamp now) {
