@@ -67,12 +67,11 @@ std::string list_text(const inspect::Explainer& explainer, const observe::JobFlo
   Table table({{"route"}, {"to"}, {"state"}});
   inspect::Reasons reasons;
   const auto add = [&](const std::string& name, const std::string& address) {
-    const auto* const subscriber = subscriber_on(flow, name);
-    const auto state =
-        subscriber != nullptr ? subscriber_state_of(*subscriber) : route_state_of(name, explainer);
+    std::ranges::copy(explainer.of_route(name), std::back_inserter(reasons));
+    if (subscriber_on(flow, name) != nullptr) return;  // Subscribers have their own table.
+    const auto state = route_state_of(name, explainer);
     const auto alarm = state == "paused" || state == "throttled" ? Style::yellow : Style::red;
     table.add({{name}, {address}, {state, state == "active" ? Style::green : alarm}});
-    std::ranges::copy(explainer.of_route(name), std::back_inserter(reasons));
   };
   std::vector<std::string> shown;
   for (const auto& [route, address] : explainer.listed_routes()) {
@@ -82,8 +81,11 @@ std::string list_text(const inspect::Explainer& explainer, const observe::JobFlo
   for (const auto& name : explainer.paused_routes()) {
     if (!contains(shown, name)) add(name, "(not configured)");
   }
-  return table.text(console) + stored_routes_text(explainer.stored_routes(), console) +
-         subscribers_text(flow.subscribers, console) + reasons_text(reasons);
+  const auto rest = stored_routes_text(explainer.stored_routes(), console) +
+                    subscribers_text(flow.subscribers, console) + reasons_text(reasons);
+  const bool has_only_subscribers = table.empty() && !flow.subscribers.empty();
+  return has_only_subscribers ? rest.substr(rest.find_first_not_of('\n'))
+                              : table.text(console) + rest;
 }
 
 Json listed_route_json(const inspect::RecordedRoute& listed, const inspect::Explainer& explainer,

@@ -157,7 +157,7 @@ std::string subscribers_text(const std::vector<SubscriberState>& subscribers,
   if (subscribers.empty()) return {};
   return "\n" + rows_table(subscribers, subscriber_fields,
                            {"name AS subscriber", "state", "workers", "ready", "blocked", "failed",
-                            "lag_ms AS behind", "queue", "types"},
+                            "lag_ms AS behind", "queue", "types", "route"},
                            console.fitting_tables());
 }
 

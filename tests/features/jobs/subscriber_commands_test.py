@@ -54,6 +54,8 @@ class Commands(Subscribed):
             self.assertEqual(len(self.answer("dead", "list", "--route", name)), 1)
             self.assertEqual(len(self.answer("deliveries", "--route", name, "--status=pending")["deliveries"]), 2)
         self.assertIn("Did you mean mail?", self.cli("route", "show", "mial", code=65))
+        [row] = [line for line in self.cli("route", "list").splitlines() if "mail" in line]
+        self.assertRegex(row, r"^mail +active .* subscriber\.mail$")
 
         (self.folder / "invoice.refuses.1").unlink()
         self.assertEqual(job["commands"][0], f"postrider job retry {job['id']}")
