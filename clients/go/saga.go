@@ -73,7 +73,7 @@ func (e *StepError) Unwrap() error { return refusal(e.Code) }
 // StepOptions has the delay before each retry of a step, and its timeout. An empty slice that is not nil
 // allows no retry of the action.
 type StepOptions struct {
-	// RetryDelays is 1 s, 5 s and 30 s by default, and empty for Call.
+	// RetryDelays has seven delays from 1 s to 30 min by default, and is empty for Call.
 	RetryDelays []time.Duration
 	// UndoRetryDelays is 5 s, 30 s, 2 min and 10 min by default. After the last one the saga is reported,
 	// and the undo is still retried slowly.
@@ -256,7 +256,7 @@ func (s *Saga[Tx]) WaitAny(name string, signals []string, timeout time.Duration)
 		}
 		wait := waitStep{step, signals, timeLeft(timeout)}
 		if timeout == Forever {
-			wait.timeout, timeout = noTimer, 0
+			wait.timeout, timeout, step.needsSignal = noTimer, 0, true
 		}
 		step.kind, step.attempt = "wait", wait.await
 		return checkWait("a timeout other than Forever", timeout)

@@ -24,6 +24,8 @@ type sagaStep struct {
 	hasUndo                 bool
 	retryDelays, undoDelays []time.Duration
 	attemptTimeout          time.Duration
+	// needsSignal is true for a wait without a timeout.
+	needsSignal bool
 	// attempt takes the action or the undo as far as it can go: it stores an outcome, or a wait.
 	attempt func(entry stepEntry, isUndo bool) error
 	// checkInput is called with the stored input when the function reaches the step. It can be nil.

@@ -384,8 +384,7 @@ func (t *sagaTurn) patched(patch string, isDeprecated bool) (bool, error) {
 		return hasPatch, nil
 	}
 	_, isStored := t.entries[name]
-	isPast := len(t.unreached) > 0 || t.instance.progress.TurnedBack || t.instance.state.isFinished()
-	if t.patches[name] = isStored || !isPast; !t.patches[name] {
+	if t.patches[name] = isStored || !t.hasGoneFurther(); !t.patches[name] {
 		return false, nil
 	}
 	_, err := t.reach(name, func(step *sagaStep) error {
@@ -396,6 +395,11 @@ func (t *sagaTurn) patched(patch string, isDeprecated bool) (bool, error) {
 		return checkShortName("a patch's name", patch)
 	})
 	return err == nil, err
+}
+
+// hasGoneFurther tells whether an earlier turn has passed the place that the function has reached.
+func (t *sagaTurn) hasGoneFurther() bool {
+	return len(t.unreached) > 0 || t.instance.progress.TurnedBack || t.instance.state.isFinished()
 }
 
 func (t *sagaTurn) checkCaller(name string) error {
@@ -436,6 +440,11 @@ func (t *sagaTurn) settle(step *sagaStep) (stepEntry, error) {
 	}
 	t.reached[name], t.lastReached = step, name
 	delete(t.unreached, name)
+	hasTimedOut := entry.Status == "ok" && entry.Code == "" && !entry.Skipped
+	if step.needsSignal && hasTimedOut && !t.hasGoneFurther() {
+		return entry, stuck("definition_changed", name,
+			"The wait has timed out, but has no timeout now. Restore the timeout until the saga has gone on.")
+	}
 	if step.checkInput != nil && !entry.Skipped {
 		if err := step.checkInput(t.values[inputRows+name]); err != nil {
 			return entry, err

@@ -16,6 +16,9 @@ type waitStep struct {
 
 func (w waitStep) await(entry stepEntry, _ bool) error {
 	t, wait := w.turn, w.turn.waitAt(entry)
+	if w.needsSignal && wait != nil && wait.Timer != 0 {
+		wait = nil // A deployment has removed the timeout, so the wait begins again without it.
+	}
 	return t.fenced(newWork, func(j *journal) error {
 		// The clock is read first, so that a signal which was committed before the timeout is seen.
 		entry, isDue := entry, j.isDue(t.instance.id, wait)

@@ -271,6 +271,12 @@ void Turn::settle(Step& step) {
   if (stored != nullptr) {
     compare(step, *stored);
     unreached_.erase(stored->position);
+    const bool has_timed_out = stored->status == "ok" && stored->code.empty() && !stored->skipped;
+    if (step.needs_signal() && has_timed_out && !has_gone_further()) {
+      throw stuck("definition_changed", name,
+                  "The wait has timed out, but has no timeout now. Restore the timeout until the "
+                  "saga has gone on.");
+    }
   }
   replay_.last_reached = name;
   if (replay_.undoing ? replay_.undoing == name : stored == nullptr || !stored->skipped)
@@ -327,7 +333,11 @@ void Turn::undo(Step& step, const Entry& entry) {
 }
 
 bool Turn::has_patch(const std::string& marker) const {
-  return ledger_.entry(marker) != nullptr || (unreached_.empty() && !ledger_.has_turned_back());
+  return ledger_.entry(marker) != nullptr || !has_gone_further();
+}
+
+bool Turn::has_gone_further() const {
+  return !unreached_.empty() || ledger_.has_turned_back();
 }
 
 void Turn::admit_new_work(const std::string& name) const {

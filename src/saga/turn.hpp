@@ -79,6 +79,8 @@ class Turn {
 
   void settle(Step& step);
   void compare(const Step& step, const Entry& entry) const;
+  /// Whether an earlier turn has passed the place that the function has reached.
+  [[nodiscard]] bool has_gone_further() const;
   /// `entry` is the ledger's own, which follows each write.
   void undo(Step& step, const Entry& entry);
   void admit_new_work(const std::string& name) const;

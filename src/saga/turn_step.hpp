@@ -35,6 +35,8 @@ class Step {
   [[nodiscard]] bool has_undo() const { return has_undo_; }
   [[nodiscard]] bool is_undo_overdue(const Entry& entry) const;
 
+  /// Whether it is a wait without a timeout.
+  [[nodiscard]] virtual bool needs_signal() const { return false; }
   /// Is called when the function reaches the step, also on a replay. `stored` can be null.
   virtual void check_input(const std::string* /*stored*/) {}
   /// Each of these stores an outcome or a wait.

@@ -22,7 +22,13 @@ class WaitStep final : public Step {
       check_name("the signal's name", signal, client::max_step_name_bytes).value();
   }
 
+  [[nodiscard]] bool needs_signal() const override { return !timeout_; }
+
  private:
+  [[nodiscard]] bool has_timer() const {
+    return is_waiting() && ledger_.progress("wait").contains("timer");
+  }
+
   // The fence reads the clock first, so a signal that was committed before the timeout is seen.
   void perform(Entry entry) override {
     ledger_.fenced(Work::fresh, [&] {
@@ -30,8 +36,10 @@ class WaitStep final : public Step {
         entry.code = signal->code;
         return succeed(entry, signal->reply, "signal " + signal->code);
       }
-      if (is_waiting() && !ledger_.is_due()) return keep_waiting(entry);
-      if (is_waiting()) return succeed(entry, "null", signals_.empty() ? "sleep" : "timeout");
+      // If a deployment has removed the timeout, the wait begins again without it.
+      const bool has_begun = is_waiting() && !(needs_signal() && has_timer());
+      if (has_begun && !ledger_.is_due()) return keep_waiting(entry);
+      if (has_begun) return succeed(entry, "null", signals_.empty() ? "sleep" : "timeout");
       auto change = begin(entry);
       change.wait["for"] = signals_.empty() ? "sleep" : "signal";
       if (!signals_.empty()) change.wait["signals"] = signals_;
@@ -42,9 +50,9 @@ class WaitStep final : public Step {
 
   [[nodiscard]] std::optional<JournalRow> take_signal() const {
     if (signals_.empty()) return std::nullopt;
-    const bool has_timer = is_waiting() && ledger_.progress("wait").contains("timer");
+    const bool can_be_late = has_timer() && !needs_signal();
     auto oldest = ledger_.statement("turn_signal");
-    oldest.bind_list(":names", signals_).bind(":has_timer", std::int64_t{has_timer});
+    oldest.bind_list(":names", signals_).bind(":has_timer", std::int64_t{can_be_late});
     const auto rows = store::texts_of(oldest).value();
     if (rows.empty()) return std::nullopt;
     ledger_.statement("turn_take_signal").bind(":step", rows.front()).run().value();

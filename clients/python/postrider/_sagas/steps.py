@@ -53,6 +53,11 @@ class Step:
         return False
 
     @property
+    def needs_signal(self) -> bool:
+        """Whether it is a wait without a timeout."""
+        return False
+
+    @property
     def has_code(self) -> bool:
         """Whether the undo is a function of the user."""
         return False
@@ -194,8 +199,14 @@ class Wait(Step):
     signals: Sequence[str]
     timeout_ms: int | None
 
+    @property
+    def needs_signal(self) -> bool:
+        return self.timeout_ms is None
+
     async def run(self, entry: Entry) -> None:
         ledger, wait = self.ledger, self.ledger.wait_at(entry)
+        if wait and "timer" in wait and self.needs_signal:
+            wait = None  # A deployment has removed the timeout, so the wait begins again without it.
         async with ledger.transaction(new_work=True):
             # The clock is read first, so that a signal which was committed before the timeout is seen.
             is_due = wait is not None and await ledger.is_due(wait)

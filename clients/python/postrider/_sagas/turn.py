@@ -286,6 +286,10 @@ class Turn:
         self._leave_step()
         self.reached[name] = step
         self.unreached.pop(name, None)
+        has_timed_out = entry is not None and (entry.status, entry.code) == ("ok", "") and not entry.skipped
+        if step.needs_signal and has_timed_out and not self._has_gone_further():
+            raise Stuck("definition_changed", name, "The wait has timed out, but has no timeout now. Restore the"
+                                                    " timeout until the saga has gone on.")
         is_target = self._undoing is not None and self._undoing.name == name
         if is_target or not (self._undoing or entry and entry.skipped):
             step.check_input(ledger.values.get(INPUT + name))
@@ -314,9 +318,12 @@ class Turn:
 
     def has_patch(self, name: str) -> bool:
         """False if the saga has passed this place under code that lacked the marker."""
+        return name in self.ledger.entries or not self._has_gone_further()
+
+    def _has_gone_further(self) -> bool:
+        """Whether an earlier turn has passed the place that the function has reached."""
         ledger = self.ledger
-        is_past = self.unreached or ledger.progress["turned_back"] or ledger.instance.state in FINISHED
-        return name in ledger.entries or not is_past
+        return bool(self.unreached or ledger.progress["turned_back"] or ledger.instance.state in FINISHED)
 
     def _compare(self, step: Step, entry: Entry) -> None:
         if entry.kind != step.kind:

@@ -19,7 +19,7 @@ const STEP_OPTIONS = ["undo", "retryDelaysMs", "undoRetryDelaysMs"];
 
 export interface StepOptions<Undo> {
   undo?: Undo;
-  /** The delay before each retry. By default they are 1 s, 5 s and 30 s, but a call has none. */
+  /** The delay before each retry. By default there are seven, from 1 s to 30 min, but a call has none. */
   retryDelaysMs?: readonly number[];
   /** By default 5 s, 30 s, 2 min and 10 min. After that the saga is reported, and slower retries follow. */
   undoRetryDelaysMs?: readonly number[];

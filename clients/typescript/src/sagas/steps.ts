@@ -49,6 +49,11 @@ export abstract class Step {
     return false;
   }
 
+  /** Whether it is a wait without a timeout. */
+  get needsSignal(): boolean {
+    return false;
+  }
+
   /** Is called when the function reaches the step, also on a replay. */
   checkInput?(stored: string | undefined): void;
 
@@ -207,9 +212,15 @@ export class Wait extends Bookkeeping {
     this.kind = signals.length > 0 ? "wait" : "sleep";
   }
 
+  override get needsSignal(): boolean {
+    return this.timeoutMs === undefined;
+  }
+
   protected *write(journal: Journal, entry: Entry): Steps<void> {
     const { ledger, signals } = this;
-    const [wait, isSleep] = [ledger.waitAt(entry), this.kind === "sleep"];
+    const [begun, isSleep] = [ledger.waitAt(entry), this.kind === "sleep"];
+    // If a deployment has removed the timeout, the wait begins again without it.
+    const wait = this.needsSignal && begun?.timer !== undefined ? undefined : begun;
     // The clock is read first, so that a signal which was committed before the timeout is seen.
     const isDue = yield* ledger.isDue(journal, wait);
     const signal = isSleep ? undefined : yield* journal.takeSignal(this.sagaId, signals, wait?.timer !== undefined);

@@ -234,8 +234,13 @@ export class Turn {
 
   /** False if the saga has passed this place under code that lacked the marker. */
   hasPatch(name: string): boolean {
-    const { entries, progress, instance } = this.ledger;
-    return entries.has(name) || !(this.unreached.size > 0 || progress.turned_back || isFinished(instance.state));
+    return this.ledger.entries.has(name) || !this.hasGoneFurther();
+  }
+
+  /** Whether an earlier turn has passed the place that the function has reached. */
+  private hasGoneFurther(): boolean {
+    const { progress, instance } = this.ledger;
+    return this.unreached.size > 0 || progress.turned_back || isFinished(instance.state);
   }
 
   private misuseOf({ name }: Step): Stuck | undefined {
@@ -257,6 +262,11 @@ export class Turn {
     if (entry) this.compare(step, entry);
     this.reached.set(name, step);
     this.unreached.delete(name);
+    const hasTimedOut = entry?.status === "ok" && !entry.code && !entry.skipped;
+    if (step.needsSignal && hasTimedOut && !this.hasGoneFurther()) {
+      throw new Stuck("definition_changed", name,
+        "The wait has timed out, but has no timeout now. Restore the timeout until the saga has gone on.");
+    }
     if (!entry?.skipped) step.checkInput?.(this.ledger.values.get(INPUT + name));
     if (!entry || entry.status === "started") {
       this.admit(name);

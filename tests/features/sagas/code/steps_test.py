@@ -776,6 +776,28 @@ class Deployments(Case):
         for name in ("state", "stuck_reason", "wait", "next_timer_at"):
             self.assertEqual(after[name], before[name])
 
+    def test_a_wait_whose_timeout_is_removed_ends_only_with_its_signal(self):
+        flow = self.flow(wait("approved", timeout_ms=HOUR), refuse("not_approved")).start()
+        flow.waits_at("approved")
+        flow.settles()
+        flow.script = [wait("approved"), transaction("ship")]
+        flow.fire_timers()
+        flow.until(lambda row: row["next_timer_at"] is None)
+        self.assertEqual((flow.row["state"], flow.calls), ("waiting", []))
+        flow.signal("approved")
+        self.assertEqual(flow.ends("completed"), [["approved", True], "SHIP"])
+
+    def test_a_past_timeout_is_not_taken_for_the_signal_of_a_wait_without_one(self):
+        flow = self.flow(wait("approved", timeout_ms=0), BUG).start()
+        flow.is_stuck("handler_failed")
+        flow.deploy(wait("approved"), transaction("ship"))
+        self.assertEqual((flow.is_stuck("definition_changed")["stuck"]["step"], flow.calls), ("approved", []))
+        flow.deploy(wait("approved", timeout_ms=0), wait("end"))
+        flow.waits_at("end")
+        flow.deploy(wait("approved"), wait("end"))
+        flow.signal("end")
+        self.assertEqual(flow.ends("completed"), [None, ["end", True]])
+
     def test_a_journal_that_has_lost_a_row_repeats_no_step(self):
         flow = self.waiting()
         self.db.sql("DELETE FROM @saga_barrier WHERE saga_id = ? AND step = 'local/step/b'", flow.id)
