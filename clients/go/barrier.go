@@ -136,7 +136,10 @@ func runStep(sql *statements, sagaID, step string, kind StepKind, handler func()
 	if sql.err != nil && sql.mayHaveWrittenLater("postrider_step", err == nil || isRefused) {
 		sql.err = &endedStep{sql.err, sagaID, step}
 	} else if isRefused {
-		result = verdict{"refused", string(refused), "{}", afterRefusal}
+		result = verdict{"refused", "", "{}", afterRefusal}
+		if refused != "" {
+			result.code = cleanCode(string(refused))
+		}
 	} else {
 		encoded, err := encodeValue("reply", payload)
 		sql.fail(err)

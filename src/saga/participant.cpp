@@ -4,6 +4,7 @@
 #include "saga/barrier.hpp"
 #include "saga/number_header.hpp"
 #include "saga/saga_tables.hpp"
+#include "saga/turn_ledger.hpp"
 #include "store/sql/connection.hpp"
 
 namespace postrider {
@@ -99,6 +100,7 @@ class Barrier {
     }
     auto reply = handler();
     if (!reply) return reply;
+    if (!reply->code.empty()) reply->code = saga_turns::clean_code(reply->code);
     if (reply->answer != AnswerKind::ok) {
       if (auto undone = tables_.write("barrier_rollback"); !undone) return undone.error();
     }

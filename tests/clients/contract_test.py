@@ -426,7 +426,8 @@ class Contract(Fixture):
     def test_the_barrier_makes_every_order_of_commands_safe(self):
         # A command is its job, its round, what the handler does, whether that takes effect, and the reply.
         ok, undone = ("ok", None, {}), ("refused", "undone", {})
-        sold_out, never_ran = ("refused", "sold_out", {}), ("refused", "never_ran", {})
+        # The handler's code has a line break, which some brokers refuse in a header.
+        sold_out, never_ran = ("refused", "sold out", {}), ("refused", "never_ran", {})
 
         def did(name):
             return "ok", None, {"did": name}

@@ -3,6 +3,7 @@
 from ._endings import Failure, error_of
 from ._errors import Fail
 from ._event import Event, new_id
+from ._sagas.values import clean_code
 from ._statements import UNFINISHED_CODE, Reply, Statements, StepKind, Steps, check_names, text_of
 from ._values import encode
 
@@ -87,7 +88,7 @@ class Barrier:
 
     def refuse(self, code: str) -> None:
         """A refused undo is not stored, so that an operator's retry runs it again."""
-        self.reply = Reply("refused", code)
+        self.reply = Reply("refused", code and clean_code(code))
         self.new_state = None if self.kind == "undo" else "refused"
 
     def leave(self, sql: Statements) -> Steps[None]:

@@ -32,7 +32,7 @@ import {
   cancelSaga, type SendOptions, sendSignal, type SignalOptions, type StartOptions, startSaga,
 } from "./sagas/senders.js";
 import {
-  type AnySaga, idOf, type SagaDefinition, type SagaInfo, type SagaKey, type SendOutcome, type Stored,
+  type AnySaga, cleanCode, idOf, type SagaDefinition, type SagaInfo, type SagaKey, type SendOutcome, type Stored,
 } from "./sagas/values.js";
 import { deleteSchedule, newSchedule, type ScheduleOptions, setSchedule } from "./schedules.js";
 import { callAll, Line, type Member } from "./sharing.js";
@@ -555,7 +555,7 @@ export class Client {
         reply = { answer: "ok", payload: stringify(finished(yield* deferringCommits(tx, handler)) ?? {}, "reply") };
       } catch (error) {
         if (!(error instanceof Refused)) throw error;
-        reply = { answer: "refused", code: error.code };
+        reply = { answer: "refused", code: error.code && cleanCode(error.code) };
       }
       yield* perform(connection, barrier.leave(sql, reply), true);
     } catch (error) {

@@ -38,7 +38,7 @@ SagaReply take_effect(const Transaction& tx, const Order& order) {
       {"effect", "INSERT INTO effects (name) VALUES (:name)", {{":name", order.name}}, {}}));
   add(tx, EffectDone{order.name});
   if (order.then == "enqueue") enqueue(tx, JobType<Order>("follow_up", {.queue = "later"}), order);
-  if (order.then == "refuse") return {AnswerKind::refused, "sold_out"};
+  if (order.then == "refuse") return {AnswerKind::refused, "sold\nout"};
   if (order.then == "throw") throw std::runtime_error("thrown on purpose");
   if (order.then == "swallow")
     static_cast<void>(sql.run(

@@ -171,7 +171,7 @@ func (a actor[Tx]) effect(ctx context.Context, tx Tx, attempt *postrider.Attempt
 	case given.Then == "enqueue" && err == nil:
 		_, err = a.client.Enqueue(ctx, tx, postrider.NewJob{Name: "follow_up", Queue: "later"})
 	case given.Then == "refuse":
-		return nil, postrider.Refuse("sold_out")
+		return nil, postrider.Refuse("sold\nout")
 	case given.Then == "throw":
 		return nil, errors.New("thrown on purpose")
 	case given.Then == "swallow" && a.driver.Dialect == postrider.Postgres:

@@ -429,7 +429,7 @@ def steps_of(attempt, tx):
     if then == "enqueue":
         yield method(client, "enqueue")(tx, "follow_up", {}, queue="later")
     if then == "refuse":
-        raise postrider.Refused("sold_out")
+        raise postrider.Refused("sold\nout")
     if then == "throw":
         raise LookupError("thrown on purpose")
     if then == "swallow":

@@ -63,7 +63,7 @@ async function effect(attempt: postrider.Attempt<Order>, tx: postrider.Transacti
     if (attempt.number === 1 || !step.startsWith("once ")) await takeStep(attempt, tx, run, step.replace("once ", ""));
   }
   if (then === "enqueue") await client.enqueue(tx, "follow_up", {}, { queue: "later" });
-  if (then === "refuse") throw new postrider.Refused("sold_out");
+  if (then === "refuse") throw new postrider.Refused("sold\nout");
   if (then === "throw") throw new RangeError("thrown on purpose");
   if (then === "swallow") await Promise.allSettled([run(dialect === "postgres" ? "SELECT 1 / 0" : "ROLLBACK")]);
   return { did: name };
