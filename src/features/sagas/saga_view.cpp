@@ -36,8 +36,9 @@ std::string heading(std::string member) {
   return member;
 }
 
-std::string table_of(const Json& rows, const Members& members, const Console& console) {
-  if (rows.empty()) return "No results.\n";
+std::string table_of(const Json& rows, const Members& members, const Console& console,
+                     std::string_view if_empty = "No results.\n") {
+  if (rows.empty()) return std::string(if_empty);
   std::vector<Table::Column> columns;
   for (const auto& member : members)
     columns.push_back({heading(member), rows.front().value(member, Json()).is_number()});
@@ -329,9 +330,11 @@ std::string SagaView::show(const SagaDetail& saga) const {
   }
   Members columns{"step", "state", "attempts", "code", "since", "waits_for"};
   if (code != nullptr) columns.insert(columns.end() - 1, {"duration_ms", "key"});
-  text += fmt::format("\n{}{}\n{}", table_of(json["steps"], columns, console),
-                      children_text(json["steps"]),
-                      table_of(json["history"], {"at", "what", "step", "actor", "note"}, console));
+  text +=
+      fmt::format("\n{}{}\n{}", table_of(json["steps"], columns, console, "It has no steps yet.\n"),
+                  children_text(json["steps"]),
+                  table_of(json["history"], {"at", "what", "step", "actor", "note"}, console,
+                           "It has no history yet.\n"));
   if (!reason.empty()) text += fmt::format("\n{}\n", advice);
   return text;
 }

@@ -377,7 +377,7 @@ class Assessor {
            fmt::format("Saga {} has {} stuck{}: {}.", saga, counted(instances, "instance"),
                        state.empty() ? "" : " in the state " + state, reason),
            "`postrider saga list --stuck` shows the sagas, and `postrider saga show ID` the remedy "
-           "for each. After a failure, fix its cause and run `postrider saga retry ID`."});
+           "for each."});
     }
   }
 
