@@ -14,7 +14,8 @@ namespace postrider::redis {
 ///
 /// Once all that the group has read is gone, the stream has lost as many unread entries as it has
 /// lost more than the group has read. The group's counter is then corrected, so that they are
-/// reported once and its lag is right again.
+/// reported once and its lag is right again. It is also corrected when the group has read the last
+/// entry, because Redis 7.0 forgets reads when it restarts from its append-only file.
 inline constexpr std::string_view fetch_script = R"lua(
 local stream, group, me, idle, count = KEYS[1], ARGV[1], ARGV[2], ARGV[3], ARGV[4]
 local function idle_entries(most, ...)
@@ -39,19 +40,20 @@ local function count_missed()
     if each[2] == group then state = named(each) end
   end
   local read, last = state['entries-read'], state['last-delivered-id']
-  if read and (state['lag'] == 0 or has_entries_up_to(last)) then return 0 end
+  if read and state['lag'] == 0 then return 0 end
+  local has_read_entries = has_entries_up_to(last)
+  if read and has_read_entries and redis.call('XREAD', 'COUNT', 1, 'STREAMS', stream, last) then
+    return 0
+  end
   local info = named(redis.call('XINFO', 'STREAM', stream))
   local added = info['entries-added']
   if not added then return 0 end
-  local passed = added - info['length']
-  if last == info['last-generated-id'] then
-    passed = added
-  elseif not read and has_entries_up_to(last) then
-    return 0
-  end
+  local is_at_end = last == info['last-generated-id']
+  if has_read_entries and not is_at_end then return 0 end
+  local passed = is_at_end and added or added - info['length']
   if read and read >= passed then return 0 end
   redis.call('XGROUP', 'SETID', stream, group, last, 'ENTRIESREAD', string.format('%d', passed))
-  return read and passed - read or 0
+  return read and not is_at_end and passed - read or 0
 end
 
 if ARGV[5] == 'ordered' then

@@ -7,6 +7,7 @@
 
 #include "features/inbox/consumer_suite.hpp"
 #include "features/inbox/stream_members.hpp"
+#include "support/patience.hpp"
 #include "support/servers/nats_server.hpp"
 #include "support/servers/need_server.hpp"
 #include "support/servers/redis_server.hpp"
@@ -278,6 +279,24 @@ TEST_F(RedisConsumer, F163_a_pending_entry_that_was_deleted_is_counted_and_block
   EXPECT_EQ(next.await(1).body, "b");
   EXPECT_EQ(next.vanished, 1U);
   EXPECT_THAT(group_->server.call({"XPENDING", "events", "readers"}), Not(Contains("1-1")));
+}
+
+TEST_F(RedisConsumer, Reads_that_the_server_has_forgotten_are_neither_a_backlog_nor_a_loss) {
+  for (const auto* const id : {"1-1", "1-2", "1-3"})
+    group_->server.call({"XADD", "events", id, "payload", "a"});
+  group_->server.call({"XGROUP", "SETID", "events", "readers", "1-3", "ENTRIESREAD", "1"});
+  Reader reader(group_->consumer());
+  publish("b");
+
+  EXPECT_EQ(reader.await(1).body, "b");
+  ASSERT_TRUE(comes_true([&] {
+    reader.poll();
+    return reader.consumer->lag(soon()).value() == 0;
+  }));
+  group_->server.call({"XTRIM", "events", "MAXLEN", "0"});
+  publish("c");
+  EXPECT_EQ(reader.await(2).body, "c");
+  EXPECT_EQ(reader.vanished, 0U);
 }
 
 TEST_F(RedisConsumer, A_standby_gets_nothing_until_the_active_member_leaves_and_then_at_once) {
