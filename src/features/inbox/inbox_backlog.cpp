@@ -65,7 +65,7 @@ Result<void> add_stored(const StoredCounts& counts, BacklogSource& source, Backl
 }
 
 /// A queue is held up for as long as none of its receivers has worked. No other receiver can take
-/// over from an overdue handler, so one of those is enough.
+/// over from an overdue handler or make up for lost messages, so one such report is enough.
 void add_receivers(std::vector<runtime::ReceiverReport> reports, Backlog& backlog) {
   // A Kafka receiver knows the lag of its own partitions, and the others that of the whole queue.
   const bool is_partitioned = reports.front().queue.starts_with("kafka:");
@@ -77,8 +77,9 @@ void add_receivers(std::vector<runtime::ReceiverReport> reports, Backlog& backlo
   const auto is_up = [](const runtime::ReceiverReport& each) {
     return each.state == runtime::receiver_state::up;
   };
-  const auto is_overdue = [](const runtime::ReceiverReport& each) {
-    return each.state == runtime::receiver_state::overdue;
+  const auto needs_operator = [](const runtime::ReceiverReport& each) {
+    return each.state == runtime::receiver_state::overdue ||
+           each.state == runtime::receiver_state::lost_messages;
   };
   // A standby matters only if messages wait for a consumer that is none of these receivers.
   if (lag == 0 || std::ranges::any_of(reports, is_up)) {
@@ -89,16 +90,16 @@ void add_receivers(std::vector<runtime::ReceiverReport> reports, Backlog& backlo
   }
   const auto latest =
       std::ranges::min_element(reports, {}, [&](const runtime::ReceiverReport& each) {
-        if (is_overdue(each)) return milliseconds::min();
+        if (needs_operator(each)) return milliseconds::min();
         return is_up(each) ? milliseconds::max() : each.state_age;
       });
   if (is_up(*latest)) return;
   add_sentence(backlog.last_failure,
                fmt::format("Receiver {}: {}", latest->process, latest->detail));
   backlog.advice = "`postrider inbox status` shows the receivers.";
-  if (!is_overdue(*latest) && std::ranges::any_of(reports, is_up)) return;
+  if (!needs_operator(*latest) && std::ranges::any_of(reports, is_up)) return;
   backlog.oldest_age = std::max(backlog.oldest_age, std::optional(latest->state_age));
-  backlog.blocked |= is_overdue(*latest) || latest->state_age >= runtime::receiver_grace;
+  backlog.blocked |= needs_operator(*latest) || latest->state_age >= runtime::receiver_grace;
 }
 
 }  // namespace

@@ -19,7 +19,9 @@ inline constexpr std::string_view standby = "standby";  ///< Another consumer re
 inline constexpr std::string_view down = "down";        ///< It cannot read from its broker.
 inline constexpr std::string_view handler_down = "handler_down";
 inline constexpr std::string_view overdue = "overdue";  ///< A handler has outlasted its timeout.
-inline constexpr std::string_view silent = "silent";    ///< It has stopped reporting. Never stored.
+/// It works, but its broker has recently deleted messages that nobody had handled.
+inline constexpr std::string_view lost_messages = "lost_messages";
+inline constexpr std::string_view silent = "silent";  ///< It has stopped reporting. Never stored.
 /// Its row only remembers that the consumer has read the queue. Never shown.
 inline constexpr std::string_view stopped = "stopped";
 }  // namespace receiver_state

@@ -16,6 +16,7 @@ namespace {
 
 constexpr milliseconds observe_interval{500};
 constexpr milliseconds last_report_timeout{2'000};
+constexpr milliseconds loss_shown_for = std::chrono::hours(1);
 constexpr std::size_t max_detail_bytes = 1'000;
 
 std::string process_name() {
@@ -129,6 +130,9 @@ void ReceiverWatch::observe(const Receiver& receiver, HandlerState handlers, Ins
                    counts.duplicates, counts.deferred, counts.failed, counts.vanished,
                    handlers.overdue});
 
+  if (std::exchange(vanished_, counts.vanished) != counts.vanished)
+    loss_shown_until_ = now + loss_shown_for;
+
   if (!source.connected && !source.failure) return;  // It is starting.
   auto state = receiver_state::up;
   std::string detail;
@@ -143,6 +147,13 @@ void ReceiverWatch::observe(const Receiver& receiver, HandlerState handlers, Ins
     detail =
         "A handler still runs after receive.timeout. See the log event handler_overdue or "
         "handler_stuck.";
+  } else if (now < loss_shown_until_) {
+    state = receiver_state::lost_messages;
+    detail = fmt::format(
+        "The broker has deleted messages before they were handled, {} since this receiver started. "
+        "Raise its retention, and have the sender replay them. This report ends after an hour, or "
+        "when the receiver restarts.",
+        counts.vanished);
   } else if (source.stands_by) {
     state = receiver_state::standby;
     detail =

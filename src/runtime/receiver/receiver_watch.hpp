@@ -50,6 +50,9 @@ class ReceiverWatch {
   observe::ReceiverMetrics metrics_;
   std::atomic<std::int64_t> attempts_ = 0;
   std::atomic<std::int64_t> duration_us_ = 0;
+  // Only `observe` uses these two.
+  std::uint64_t vanished_ = 0;
+  Instant loss_shown_until_ = Instant::min();
   mutable Mutex mutex_;
   ReceiverReport report_ POSTRIDER_GUARDED_BY(mutex_);
   Instant state_since_ POSTRIDER_GUARDED_BY(mutex_);

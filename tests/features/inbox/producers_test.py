@@ -96,6 +96,9 @@ class ProducerTest(ReceiveTest):
         record = self.await_record(receiver, "delivery_failed")
         self.assertEqual((record["code"], record["rows"]), ("vanished", count))
         self.eventually(lambda: self.metric("receiver_vanished_total") == count)
+        self.eventually(lambda: [each["state"] for each in self.cli_json("inbox", "status")["receivers"]]
+                        == ["lost_messages"])
+        self.assertIn(f"before they were handled, {count} since", self.cli("check", code=1))
 
 
 class Redis(ProducerTest):
@@ -196,8 +199,6 @@ class Redis(ProducerTest):
         (self.folder / "go").touch()
         self.await_vanished(receiver, 3)
         self.await_lag(0)
-        self.eventually(lambda: self.cli_json("inbox", "status")["receivers"])
-        self.cli("check")
 
         self.produce("r.delete('orders')")
 
