@@ -142,7 +142,9 @@ void end_guard(const Transaction& tx, Leftovers& leftovers) {
 JobOutcome outcome_of_failed_commit(const std::exception_ptr& thrown) {
   auto outcome = outcome_of_thrown(thrown);
   if (outcome.kind != JobOutcome::Kind::fail) return outcome;
-  return JobOutcome::retry(job_code::handler_error, outcome.detail);
+  auto retry = JobOutcome::retry(job_code::handler_error, outcome.detail);
+  retry.error = ErrorText::of(outcome.code, outcome.detail);
+  return retry;
 }
 
 JobOutcome partly_committed() {
