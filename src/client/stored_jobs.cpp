@@ -59,7 +59,9 @@ void read_errors(store::Session& session, std::span<const Uuid> ids, std::vector
                            {rows.text(5), rows.text(6), rows.text(7)}});
   }
   const auto read = rows.result();
-  if (!read && read.error().code != ErrorCode::permission_denied) throw Exception(read.error());
+  if (!read && read.error().code != ErrorCode::schema_mismatch &&
+      read.error().code != ErrorCode::permission_denied)
+    throw Exception(read.error());
   for (auto& job : jobs)
     std::ranges::sort(job.errors, {},
                       [](const auto& each) { return std::pair(each.failed_at, each.attempt); });
