@@ -91,8 +91,10 @@ void JobKeeper::on(keeper_input::Found& found) {
     ends_.back().update.ends_waiting_job = true;
     ends_.back().about.dispatch_id.reset();
   }
-  // The first call only learns the database's time, so the next one follows at once.
-  const bool again = found.batch.more || (found.batch.at && !watch_.knows_time());
+  // The first call only learns the database's time, so the next one follows at once. But if it has
+  // waited for a lock, so have the workers, which need a moment to move their deadlines.
+  const bool has_waited = continuous_ && now_ - std::max(lost_at_, store_at_) > watch_.period();
+  const bool again = found.batch.more || (found.batch.at && !watch_.knows_time() && !has_waited);
   watch_.on_answer(found.batch, now_);
   lost_looked_ = !again;
   lost_at_ = again ? now_ : now_ + watch_.period();

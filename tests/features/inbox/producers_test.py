@@ -98,7 +98,8 @@ class ProducerTest(ReceiveTest):
         self.eventually(lambda: self.metric("receiver_vanished_total") == count)
         self.eventually(lambda: [each["state"] for each in self.cli_json("inbox", "status")["receivers"]]
                         == ["lost_messages"])
-        self.assertIn(f"before they were handled, {count} since", self.cli("check", code=1))
+        self.cli("check", code=1)
+        self.assertIn(f"before they were handled, {count} since", self.cli("status"))
 
 
 class Redis(ProducerTest):

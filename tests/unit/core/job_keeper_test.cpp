@@ -245,6 +245,19 @@ TEST(JobKeeper, it_looks_again_at_once_while_there_is_more_and_else_after_its_pe
   (void)keeping.take<keeper_action::FindLost>();
 }
 
+TEST(JobKeeper, a_first_search_that_has_waited_for_a_lock_leaves_workers_a_period) {
+  Keeping keeping;
+  keeping.begin();
+  keeping.pass(seconds(3));
+  keeper_input::Found first;
+  first.batch.at = Timestamp(seconds(1000));
+  keeping.give(first);
+  EXPECT_TRUE(keeping.is_idle());
+
+  keeping.pass(seconds(1));
+  (void)keeping.take<keeper_action::FindLost>();
+}
+
 TEST(JobKeeper, a_pass_ends_when_it_has_looked_at_everything_once) {
   Keeping keeping({broker_route()});
   keeping.begin_with_nothing_lost(false);
