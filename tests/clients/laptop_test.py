@@ -23,8 +23,10 @@ def on(platform, command=APP):
         return command
     if LANGUAGE == "python":
         return [sys.executable, "-B", HERE / "python/as_platform.py", platform, command[-1]]
-    return ["node", f"--import=data:text/javascript,Object.defineProperty(process,'platform',{{value:'{platform}'}})",
-            command[-1]]
+    # better-sqlite3 chooses its native file by the platform, but only that of Linux loads here.
+    disguise = (f"Object.defineProperty(process,'platform',{{value:'{platform}'}});const{{dlopen}}=process;"
+                f"process.dlopen=(into,file)=>dlopen(into,file.replace('/{platform}-','/linux-'))")
+    return ["node", f"--import=data:text/javascript,{disguise}", command[-1]]
 
 
 class LaptopTest(FaultsTest):
