@@ -17,6 +17,8 @@ namespace {
 /// How long a worker passes over the jobs that its handler lacks, whatever delay that asks for.
 constexpr milliseconds min_lack_pause{1000};
 constexpr milliseconds max_lack_pause{60'000};
+/// A fetch that takes longer has been held up, for example by a lock.
+constexpr milliseconds max_usual_fetch{1000};
 
 // The worker has logged in before it began, so a refused login means that the password is being
 // rotated. That is an outage.
@@ -129,8 +131,11 @@ void WorkerCore::admit(Task&& task, Instant asked_at, Call call) {
                          (phase_.is(WorkerPhase::running) || phase_.is(WorkerPhase::quiet));
   if (is_wanted && attempts_.suspects().turns_away(task.job))
     return judge_.decide_not_started(task.job, notice_about(task));
-  const bool may_start = is_wanted && running() < abilities_.slots;
-  if (const auto end = end_before_start(task, step_.now() - asked_at, may_start))
+  const auto age = step_.now() - asked_at;
+  // The timeout runs from the fetch, so a job that has lost all of it that way is fetched again.
+  const bool is_late = call == Call::fetch && age > max_usual_fetch && age >= task.until_timeout;
+  const bool may_start = is_wanted && !is_late && running() < abilities_.slots;
+  if (const auto end = end_before_start(task, age, may_start))
     return judge_.decide(task.job, notice_about(task), *end);
   const bool is_paused = call == Call::fetch && shares_.is_paused(task.job);
   if (is_paused || (member_ != nullptr && !member_->admits(task.job.queue)))

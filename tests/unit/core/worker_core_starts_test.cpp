@@ -225,6 +225,23 @@ TEST(WorkerStarts, A_job_that_is_given_back_unasked_is_counted) {
   EXPECT_EQ(worker.record().at(0).snoozes, 1);
 }
 
+TEST(WorkerStarts, A_fetch_that_was_held_up_uses_no_attempt_of_a_job_with_a_short_timeout) {
+  WorkerScript worker(many_slots());
+  worker.begin();
+  std::vector tasks{task_numbered(1), task_numbered(2)};
+  tasks[0].until_timeout = seconds(2);
+  tasks[1].until_timeout = minutes(1);
+  (void)worker.take<worker_action::Take>();
+  const auto answer = worker.taken(tasks);
+  worker.advance(seconds(3));
+  worker.give(answer);
+
+  EXPECT_EQ(worker.starts(), 1U);
+  const auto update = worker.record().at(0);
+  EXPECT_EQ(update.status, DeliveryStatus::pending);
+  EXPECT_EQ(update.attempts, 0);
+}
+
 TEST(WorkerStarts, A_timeout_counts_from_the_start) {
   Reporting worker;
   worker.fetch(seconds(2));
