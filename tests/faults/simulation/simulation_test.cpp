@@ -20,7 +20,9 @@ using ::testing::HasSubstr;
 constexpr const char* simulate = POSTRIDER_TEST_BIN_DIR "/postrider-simulate";
 constexpr int seeds = 20'000;
 constexpr int seeds_per_test = 2000;
-constexpr int seeds_per_run = 250;  // A process has only a minute, also on a busy machine.
+// A process has only a minute, also on a busy machine.
+constexpr int seeds_per_sweep = 100;
+constexpr int seeds_per_run = 250;  // of one world
 
 nlohmann::json sweep(int first, int count) {
   const auto result =
@@ -34,8 +36,8 @@ using Simulation = ::testing::TestWithParam<int>;
 
 TEST_P(Simulation, No_guarantee_is_broken_and_every_rare_situation_is_reached) {
   std::map<std::string_view, int> reached;
-  for (int first = GetParam(); first < GetParam() + seeds_per_test; first += seeds_per_run) {
-    const auto report = sweep(first, seeds_per_run);
+  for (int first = GetParam(); first < GetParam() + seeds_per_test; first += seeds_per_sweep) {
+    const auto report = sweep(first, seeds_per_sweep);
     for (const auto situation : simulation::situation_names)
       reached[situation] += report.at("situations").at(std::string(situation)).get<int>();
   }
@@ -69,8 +71,8 @@ INSTANTIATE_TEST_SUITE_P(FromSeed, Deployments,
 
 // More seeds than nearly every mutant needs to be caught.
 TEST(Simulate, The_first_500_seeds_break_no_guarantee) {
-  for (int first = 1; first <= 500; first += seeds_per_run)
-    sweep(first, seeds_per_run);
+  for (int first = 1; first <= 500; first += seeds_per_sweep)
+    sweep(first, seeds_per_sweep);
 }
 
 TEST(Simulate, The_digest_is_the_same_in_another_process_and_differs_for_other_seeds) {
