@@ -85,6 +85,8 @@ class FormerOwner:
     def check_late_failure(self, **options):
         first, slow = self.relay(Receiver.DOWN, **options)
         slow.answers.clear()
+        # A new route does not get an event that another relay has already read.
+        eventually(lambda: "hook" in "".join(self.query("SELECT routes FROM outbox_stored_routes")))
         self.write_event()
         eventually(slow.holds.is_set)
         self.freeze(first)

@@ -129,3 +129,6 @@ class OnMysql(Administered):
         database = self.enterContext(servers.Mysql(self.fixture_port("mysql")))
         create_mysql_tables(database.port, database.name)
         self.use(database)
+        # The program's user could not drop a view that an administrator has defined.
+        definition = self.sql.run("SHOW CREATE VIEW outbox")[0][1]
+        self.sql.run("ALTER DEFINER = app VIEW " + definition.partition(" VIEW ")[2])
