@@ -62,23 +62,25 @@ Terms option_terms(const CommandHelp& command) {
   return terms;
 }
 
+std::string purpose_of(const config::Key& key) {
+  return key.purpose + (key.purpose.ends_with('.') ? "" : ".") + (key.required ? " Required." : "");
+}
+
 std::string meaning_of(const config::Key& key) {
-  auto text = key.purpose + (key.purpose.ends_with('.') ? "" : ".");
+  auto text = purpose_of(key);
   const auto add = [&](std::string_view label, const std::string& value) {
     if (!value.empty()) text += fmt::format(" {}: {}.", label, value);
   };
-  if (key.required) text += " Required.";
   add("Values", config::range_text(key));
   add("Default", key.default_value);
   add("Environment", config::environment_name(key));
   return text;
 }
 
-std::map<std::string, Terms> keys_by_section() {
-  std::map<std::string, Terms> sections;
+std::map<std::string, std::vector<config::Key>> keys_by_section() {
+  std::map<std::string, std::vector<config::Key>> sections;
   for (const auto& key : config::all_keys())
-    sections[key.section.empty() ? "Top level" : key.section].push_back(
-        {key.name, meaning_of(key)});
+    sections[key.section.empty() ? "Top level" : key.section].push_back(key);
   return sections;
 }
 
@@ -130,8 +132,12 @@ std::string configuration_page() {
                   "POSTRIDER_CONFIG names, or postrider.toml in the working directory. Flags "
                   "override environment variables, which override the file. Routes and schedules "
                   "are arrays of tables: [[routes]] and [[schedules]].");
-  for (const auto& [section, terms] : keys_by_section())
+  for (const auto& [section, keys] : keys_by_section()) {
+    Terms terms;
+    for (const auto& key : keys)
+      terms.push_back({key.name, meaning_of(key)});
     text += man_list(".SS " + section, terms);
+  }
   return text + ".SH SEE ALSO\n.BR postrider (1)\n";
 }
 
@@ -151,12 +157,16 @@ std::string markdown_head(std::string_view title, std::string_view guide) {
       title, guide);
 }
 
+std::string markdown_cell(std::string_view text) {
+  return replaced(text, {{'|', "\\|"}, {'*', "\\*"}, {'<', "\\<"}});
+}
+
 std::string markdown_table(std::string_view heading, const Terms& terms) {
   if (terms.empty()) return "";
   auto text = fmt::format("\n| {} | meaning |\n| --- | --- |\n", heading);
   for (const auto& term : terms) {
     text += fmt::format("| `{}` | {} |\n", replaced(term.name, {{'|', "\\|"}}),
-                        replaced(term.meaning, {{'|', "\\|"}, {'*', "\\*"}, {'<', "\\<"}}));
+                        markdown_cell(term.meaning));
   }
   return text;
 }
@@ -190,6 +200,36 @@ std::string markdown_options(const CommandHelp& command, const Terms& common) {
          (names.empty() ? "" : fmt::format("\n[Common options](#common-options): {}.\n", names));
 }
 
+constexpr std::string_view rules_of_keys = R"(
+A string cannot be empty, and has at most 4,096 bytes unless its row gives another maximum.
+
+You can also set a key in the environment: `relay.batch` is `POSTRIDER_RELAY_BATCH`. The keys of
+schedules have no variables, and those of routes
+[apply only to `POSTRIDER_TO`](../operate/configuration.md#without-a-file).
+)";
+
+/// The key's range, without what `rules_of_keys` says.
+std::string short_range(const config::Key& key) {
+  constexpr int usual_bytes = 4096;
+  if (key.type == config::KeyType::integer) return fmt::format("{} to {}", key.least, key.most);
+  if (key.type != config::KeyType::text || key.least != 1 || key.identifier)
+    return config::range_text(key);
+  return key.most == usual_bytes ? "a string" : fmt::format("a string of up to {} bytes", key.most);
+}
+
+std::string markdown_keys() {
+  auto text = markdown_head("Configuration keys", "configuration.md") + std::string(rules_of_keys);
+  for (const auto& [section, keys] : keys_by_section()) {
+    text += fmt::format("\n## {}\n\n| key | meaning | values |\n| --- | --- | --- |\n", section);
+    for (const auto& key : keys) {
+      text += fmt::format(
+          "| `{}` | {} | {}{} |\n", key.name, markdown_cell(purpose_of(key)), short_range(key),
+          key.default_value.empty() ? "" : fmt::format("; default `{}`", key.default_value));
+    }
+  }
+  return text;
+}
+
 Files markdown_pages() {
   const auto common = common_options();
   auto commands = markdown_head("Commands and options", "cli.md") +
@@ -200,10 +240,7 @@ Files markdown_pages() {
     commands += fmt::format("\n## {}\n\n{}.\n\n```text\n{}\n```\n{}", name, command.purpose,
                             synopsis(command), markdown_options(command, common));
   }
-  auto keys = markdown_head("Configuration keys", "configuration.md");
-  for (const auto& [section, terms] : keys_by_section())
-    keys += fmt::format("\n## {}\n{}", section, markdown_table("key", terms));
-  return {{"commands.md", commands}, {"configuration.md", keys}};
+  return {{"commands.md", commands}, {"configuration.md", markdown_keys()}};
 }
 
 ExitCode write_manual(const std::vector<std::string>& words) {
