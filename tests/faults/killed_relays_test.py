@@ -91,7 +91,10 @@ class KilledRelays(ProgramTest):
         for writer in writers:
             writer.result()
 
-        eventually(lambda: self.sql.count("outbox_events WHERE routed_at IS NULL") == 0)
+        # After kills in quick succession, the relays send one event at a time, which can take long.
+        unrouted = "outbox_events WHERE routed_at IS NULL"
+        while backlog := self.sql.count(unrouted):
+            eventually(lambda backlog=backlog: self.sql.count(unrouted) < backlog, 0.5)
         eventually(lambda: self.sql.count("outbox_deliveries WHERE status <> 'completed'") == 0)
         eventually(lambda: self.shares() == [32, 32])
         written = self.sql.run("SELECT id, version FROM orders WHERE version > 0")

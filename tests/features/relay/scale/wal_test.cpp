@@ -171,6 +171,7 @@ TEST(WalMode, Kill_9_at_50_points_loses_nothing) {
   POSTRIDER_NEEDS_POSTGRES();
   WalDeployment wal;
   wal.set("BATCH", "4");
+  wal.set("LEASE_TIME", "20s");  // After a kill during a slow call, the successor waits that long.
   auto relay = wal.start_streaming();
   const auto file_size = [&] {
     return std::filesystem::file_size(wal.shop().path("events.jsonl"));

@@ -249,7 +249,8 @@ class Large(Case):
         large = self.flow(*(step(f"s{number}") for number in range(17)))
         for op in large.script:
             large.plan(op["name"], ("return", "x" * (2**20 - 2)))
-        self.assertEqual(large.start().is_stuck("limit_exceeded")["stuck"]["step"], "s16")
+        self.patiently(large.start())
+        self.assertEqual(large.is_stuck("limit_exceeded")["stuck"]["step"], "s16")
         parent = self.flow()
         op, children = parent.children("kids", *[[step("a")]] * 5)
         parent.script = [op]
