@@ -8,6 +8,7 @@ postrider_library(base
     bounded_queue.hpp
     byte_order.hpp
     check_warning.hpp
+    chunks.hpp
     clock.cpp
     derived_id.hpp
     descriptor.hpp

@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <ranges>
-#include <span>
 
 #include <fmt/format.h>
 
+#include "base/chunks.hpp"
 #include "cli/given.hpp"
 #include "store/common/list_parameters.hpp"
 #include "tables/tables.hpp"
@@ -21,7 +20,7 @@ Result<void> check_ids_exist(const runtime::Session& session, const std::vector<
   for (const auto& given : ids)
     parsed.push_back(POSTRIDER_TRY(id_of(given, "a job")).to_string());
   auto tables = tables_of(session);
-  for (const auto chunk : std::span(parsed) | std::views::chunk(max_ids_per_statement)) {
+  for (const auto chunk : chunks_of(parsed, max_ids_per_statement)) {
     const auto known =
         POSTRIDER_TRY(tables.values<std::string>("job_known_ids", {store::id_list(chunk)}));
     const auto unknown = std::ranges::find_if_not(

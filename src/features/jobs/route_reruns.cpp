@@ -1,12 +1,12 @@
 #include "features/jobs/route_reruns.hpp"
 
 #include <algorithm>
-#include <ranges>
 #include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/chunks.hpp"
 #include "cli/given.hpp"
 #include "core/routes/places.hpp"
 #include "features/common/route_lookup.hpp"
@@ -94,7 +94,7 @@ class RoutedJobs {
       : tables_(tables), registry_(registry) {}
 
   Result<void> read(const std::vector<std::string>& ids, bool is_ordered) {
-    for (const auto chunk : ids | std::views::chunk(runtime::max_page_events)) {
+    for (const auto chunk : chunks_of(ids, runtime::max_page_events)) {
       auto rows = POSTRIDER_TRY(
           tables_.select("job_rerun_routed", {store::id_list(chunk)}, routed_job_columns));
       for (auto& job : rows) {

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/chunks.hpp"
 #include "engine/route_member.hpp"
 #include "runtime/routes/own_routes.hpp"
 #include "runtime/routes/registry_tables.hpp"
@@ -170,7 +171,7 @@ class BackfillPage {
       return !row.is_current ||
              (row.status != "pending" && row.status != "dispatched" && row.status != "failed");
     });
-    for (const auto chunk : open | std::views::chunk(max_page_events)) {
+    for (const auto chunk : chunks_of(open, max_page_events)) {
       const auto ids =
           chunk | std::views::transform(&RouteJob::id) | std::ranges::to<std::vector>();
       const auto locked = POSTRIDER_TRY(

@@ -4,6 +4,7 @@
 #include <ranges>
 #include <utility>
 
+#include "base/chunks.hpp"
 #include "runtime/routes/route_places.hpp"
 #include "store/common/event_row.hpp"
 #include "store/common/list_parameters.hpp"
@@ -101,7 +102,7 @@ Result<bool> RouteJobs::has_ordered_job(Tables& tables, std::int64_t after,
 }
 
 Result<void> delete_jobs(Tables& tables, const std::vector<RouteJob>& rows) {
-  for (const auto chunk : rows | std::views::chunk(max_page_events)) {
+  for (const auto chunk : chunks_of(rows, max_page_events)) {
     const auto ids = chunk | std::views::transform(&RouteJob::id) | std::ranges::to<std::vector>();
     POSTRIDER_TRY(tables.execute_queued("route_jobs_delete", {store::id_list(ids)}));
   }
