@@ -9,6 +9,7 @@
 #include <postrider/outcome.hpp>
 #include <postrider/relay_values.hpp>
 
+#include "base/chunks.hpp"
 #include "base/text.hpp"
 
 namespace postrider {
@@ -484,6 +485,17 @@ TEST(JsonString, each_byte_is_escaped_alike_at_every_position) {
       }
     }
   }
+}
+
+TEST(Chunks, every_item_is_in_one_chunk_and_only_the_last_chunk_is_short) {
+  using ::testing::ElementsAre;
+  const std::vector<int> none;
+  const std::vector four{1, 2, 3, 4};
+
+  EXPECT_THAT(chunks_of(none, 2), ElementsAre());
+  EXPECT_THAT(chunks_of(four, 2), ElementsAre(ElementsAre(1, 2), ElementsAre(3, 4)));
+  EXPECT_THAT(chunks_of(four, 3), ElementsAre(ElementsAre(1, 2, 3), ElementsAre(4)));
+  EXPECT_THAT(chunks_of(four, 5), ElementsAre(ElementsAre(1, 2, 3, 4)));
 }
 
 }  // namespace
