@@ -60,6 +60,7 @@ endif()
 if(POSTRIDER_INSTALL OR PROJECT_IS_TOP_LEVEL)
   include("${CMAKE_ROOT}/Modules/GNUInstallDirs.cmake") # It writes to the cache, which a parent shares.
 endif()
+include(cmake/StandardLibrary.cmake)
 include(cmake/BuildSpeed.cmake)
 include(cmake/CompilerFlags.cmake)
 include(cmake/Dependencies.cmake)

@@ -78,6 +78,7 @@ class Versions(WithProgram, unittest.TestCase):
         source.write_text("".join(f"#include <{name}>\n" for name in (
             "QObject", *headers, "clients/cpp/libraries/orders.hpp")) + "class Window { public slots: void show(); };")
         pqxx = from_conda_forge("libpqxx=8.0.1", "--no-deps") / "include"
-        for compiler in (need("g++"), need("clang++-22")):
-            with self.subTest(compiler):
-                run(compiler, *FLAGS, "-fPIC", "-fsyntax-only", *system_includes("Qt6Core"), "-isystem", pqxx, source)
+        gcc = pathlib.Path(run("g++", "-print-libgcc-file-name")).parent  # Clang would take Debian's older library.
+        for compiler in ([need("g++")], [need("clang++-22"), f"--gcc-install-dir={gcc}"]):
+            with self.subTest(compiler[0]):
+                run(*compiler, *FLAGS, "-fPIC", "-fsyntax-only", *system_includes("Qt6Core"), "-isystem", pqxx, source)

@@ -7,6 +7,7 @@ endif()
 postrider_python_tests(container_test Containers)
 postrider_python_tests(helm_test Chart)
 postrider_python_tests(precompile_test Upgrade)
+postrider_python_tests(standard_library_test OlderSystem)
 
 # What `make dist` writes, in roots that have none of our libraries.
 if(POSTRIDER_INSTALL AND NOT POSTRIDER_SANITIZE AND TARGET postrider_publisher_redis)

@@ -47,8 +47,8 @@ set(cases
   saga_undo_captures_result.cpp
   saga_without_undo.cpp)
 
-set(compile "${CMAKE_CXX_COMPILER}" -std=c++23 "-I${PROJECT_SOURCE_DIR}/include"
-    "-I${PROJECT_SOURCE_DIR}/tests")
+set(compile "${CMAKE_CXX_COMPILER}" ${postrider_library_flag} -std=c++23
+    "-I${PROJECT_SOURCE_DIR}/include" "-I${PROJECT_SOURCE_DIR}/tests")
 
 # The reverse: the flags that the releases accept. Only handlers and libpqxx have ever needed RTTI.
 file(GLOB_RECURSE without_rtti RELATIVE "${PROJECT_SOURCE_DIR}/include" CONFIGURE_DEPENDS

@@ -27,6 +27,9 @@ function(package_test name)
   postrider_part("${arg_PART}" package.${name})
   set_tests_properties(package.${name} PROPERTIES TIMEOUT 900
                        FIXTURES_REQUIRED package)
+  if(postrider_library_flag)
+    set_property(TEST package.${name} APPEND PROPERTY ENVIRONMENT "CXXFLAGS=${postrider_library_flag}")
+  endif()
 endfunction()
 
 # package_project(<name> <folder> [PART <part>] <option>... [TEST_COMMAND <command>...])

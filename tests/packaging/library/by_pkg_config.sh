@@ -29,6 +29,6 @@ export PKG_CONFIG_PATH
 # shellcheck disable=SC2086
 flags=$(pkg-config --print-errors --cflags --libs $modules)
 # shellcheck disable=SC2086
-"$compiler" -std=c++23 -Wall -Wextra -Werror $definitions "$source" $flags -o "$program"
+"$compiler" ${CXXFLAGS:-} -std=c++23 -Wall -Wextra -Werror $definitions "$source" $flags -o "$program"
 # shellcheck disable=SC2086
 "$program" $arguments
