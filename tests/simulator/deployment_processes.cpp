@@ -18,12 +18,6 @@ using namespace std::chrono_literals;
 constexpr std::int32_t deployed_partitions = 2;
 constexpr milliseconds deployed_pause = 500ms;
 
-// One thread plays the whole run.
-testing::Tables& unlocked_tables_of(testing::MemoryDatabase& database) {
-  const MutexLock lock(database.mutex);
-  return database.tables;
-}
-
 Route definition_of(const DeployedRoute& deployed) {
   Route route;
   if (deployed.makes_jobs()) {
@@ -70,7 +64,7 @@ DeploymentProcesses::DeploymentProcesses(Run& run, const DeploymentSetup& setup)
     : run_(run),
       setup_(setup),
       database_(testing::make_memory_database(deployed_partitions, run.clock, run.random)),
-      tables_(unlocked_tables_of(*database_)) {
+      tables_(database_->unlocked_tables()) {
   tables_.routes().in_use = true;
 }
 

@@ -10,17 +10,8 @@
 #include "stores/memory/operator_actions.hpp"
 
 namespace postrider::simulation {
-namespace {
 
 using namespace std::chrono_literals;
-
-// There is one thread, so the reference may outlive the lock.
-testing::Tables& tables_of(testing::MemoryDatabase& database) {
-  const MutexLock lock(database.mutex);
-  return database.tables;
-}
-
-}  // namespace
 
 RelayWorld::RelayWorld(Setup setup, Choices& choices, const Mutant& mutant, History& history)
     : choices_(choices),
@@ -28,7 +19,7 @@ RelayWorld::RelayWorld(Setup setup, Choices& choices, const Mutant& mutant, Hist
       history_(history),
       setup_(std::move(setup)),
       database_(testing::make_memory_database(setup_.partitions, database_clock_, random_)),
-      tables_(tables_of(*database_)),
+      tables_(database_->unlocked_tables()),
       store_(testing::make_memory_store(database_)),
       purger_(testing::make_memory_purger(database_)),
       checker_(setup_, tables_, database_clock_, history),

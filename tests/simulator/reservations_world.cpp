@@ -96,11 +96,7 @@ class ReservationsWorld {
     bool is_acting = false;
   };
 
-  // There is one thread, so the reference may outlive the lock.
-  testing::Tables& tables() {
-    const MutexLock lock(database_->mutex);
-    return database_->tables;
-  }
+  testing::Tables& tables() { return database_->unlocked_tables(); }
 
   void start_worker() {
     auto& worker = workers_.emplace_back();

@@ -114,11 +114,7 @@ class SubscribersWorld {
     std::map<DispatchId, const Subscriber*> running;
   };
 
-  // There is one thread, so the reference may outlive the lock.
-  testing::Tables& tables() {
-    const MutexLock lock(database_->mutex);
-    return database_->tables;
-  }
+  testing::Tables& tables() { return database_->unlocked_tables(); }
 
   [[nodiscard]] bool has(const Process& worker, const Subscriber& subscriber) const {
     return !worker.lacks_last || &subscriber != &subscribers_.back();

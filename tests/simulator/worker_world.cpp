@@ -107,10 +107,8 @@ void WorkerWorld::play() {
   play_healed();
 }
 
-// There is one thread, so the reference may outlive the lock.
 testing::Tables& WorkerWorld::tables() {
-  const MutexLock lock(database_->mutex);
-  return database_->tables;
+  return database_->unlocked_tables();
 }
 
 std::vector<RecordAnswer> WorkerWorld::record(RecordRequest request) {

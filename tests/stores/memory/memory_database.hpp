@@ -232,6 +232,11 @@ class MemoryDatabase {
   Tables tables POSTRIDER_GUARDED_BY(mutex);
   IdGenerator ids POSTRIDER_GUARDED_BY(mutex);
 
+  /// For a simulation, which runs on one thread.
+  [[nodiscard]] Tables& unlocked_tables() POSTRIDER_THREAD(no_thread_safety_analysis) {
+    return tables;
+  }
+
   [[nodiscard]] Timestamp time_of(const std::optional<Timestamp>& now) const {
     return now ? *now : clock_.wall();
   }
