@@ -167,7 +167,10 @@ void AttemptJudge::decide_stray(const StoredAttempt& stray) {
 // No attempt is used, but the job shows what went wrong.
 void AttemptJudge::blame_handler(const AttemptFacts& attempt, const AttemptEnd& end,
                                  milliseconds delay) {
-  const auto failure = judge_job(attempt.job, *attempt.about.dispatch_id, end);
+  // Even if the worker had asked it to stop, the attempt has not reached its handler.
+  const bool was_stopped = std::holds_alternative<Interrupted>(end);
+  const auto failure =
+      judge_job(attempt.job, *attempt.about.dispatch_id, was_stopped ? not_begun : end);
   auto update = judge_job(attempt.job, *attempt.about.dispatch_id, not_begun, worker_);
   if (update.status == DeliveryStatus::pending) {
     update.available_in = delay;

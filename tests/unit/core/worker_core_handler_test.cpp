@@ -44,6 +44,21 @@ TEST(WorkerHandler, An_unavailable_handler_uses_no_attempt_and_is_probed_with_on
   EXPECT_EQ(script.told(NoticeKind::handler_recovered).size(), 1U);
 }
 
+TEST(WorkerHandler, A_stopped_job_whose_handler_was_unavailable_does_not_say_that_it_may_have_run) {
+  WorkerScript script;
+  script.begin();
+  auto only_once = task_numbered(1);
+  only_once.job.retry_delays.clear();
+  answer_next_take(script, {only_once});
+  script.cut_off_for(milliseconds(21'000));
+  ASSERT_TRUE(script.asked<worker_action::RequestStop>(1));
+
+  const auto update = end_with_cause(script, 1, EndCause::handler_unavailable);
+  EXPECT_EQ(update.status, DeliveryStatus::pending);
+  EXPECT_EQ(update.attempts, 0);
+  EXPECT_EQ(update.failure_code, "interrupted");
+}
+
 TEST(WorkerHandler, A_suspect_job_without_company_uses_its_attempts) {
   WorkerScript script;
   script.run({1});
