@@ -8,7 +8,8 @@ postrider_test(simulator_test
 postrider_test(simulation_test
   PART simulation FOR FromSeed/*
   SOURCES simulation_test.cpp
-  DEPENDS simulation test_program postrider_dep_json)
+  DEPENDS simulation test_program postrider_dep_json
+  PROPERTIES TIMEOUT 900) # 2,000 seeds take five minutes beside three other tests.
 add_dependencies(simulation_test postrider-simulate)
 
 postrider_test(mutants_test
