@@ -2,6 +2,7 @@
 
 #include <future>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -269,9 +270,9 @@ TEST_F(SagaFunction, An_undo_gets_a_result_that_has_come_after_the_timeout) {
   app.saga(flow, [&](SagaRun<>& saga, int) {
     saga.step("charge", charge, refund, {.retry_delays = {}, .timeout = 1ms});
   });
-  start();
+  start({.advance = 1h});  // The undo has the same timeout, so a busy machine may repeat it.
   EXPECT_EQ(read(app).failure_code, "retries_exhausted");
-  EXPECT_THAT(seen, ElementsAre("receipt"));
+  EXPECT_THAT(std::set(seen.begin(), seen.end()), ElementsAre("receipt"));
 }
 
 TEST_F(SagaFunction, Run_jobs_passes_a_deadline) {

@@ -203,6 +203,7 @@ TEST_F(WorkerTest, J_14_a_take_that_hangs_stops_no_heartbeat) {
 }
 
 TEST_F(WorkerTest, J_18_a_stop_lets_a_job_end_within_the_grace) {
+  options_.concurrency = 1;  // With a free slot, a fetch from before the stop could be under way.
   Gate gate;
   handlers_.bind("slow", [&] { gate.pass(); });
   const auto job = table_.add("slow");
@@ -212,8 +213,8 @@ TEST_F(WorkerTest, J_18_a_stop_lets_a_job_end_within_the_grace) {
   ASSERT_TRUE(eventually([&] { return observer_.count(NoticeKind::worker_quiet) == 1; }));
   const auto unseen = table_.add("slow");
   gate.open = true;
+  EXPECT_TRUE(reaches(job, Status::completed));  // A second stop would end the grace.
   EXPECT_TRUE(finish().clean());
-  EXPECT_EQ(table_.row(job).status, Status::completed);
   EXPECT_EQ(table_.row(unseen).status, Status::pending) << "a quiet worker takes nothing";
 }
 
