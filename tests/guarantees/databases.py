@@ -17,6 +17,8 @@ from runners import PROGRAM
 
 ONE_AT_A_TIME = threading.Lock()
 MINUTES_AGO = "strftime('%Y-%m-%dT%H:%M:%f000Z', 'now', '-{} minutes')"
+# The id of a running job without a row is derived from these. If they moved, it would lose its receipt.
+TIMES_IN_JOB_IDS = {("outbox_events", "created_at"), ("outbox_subscribers", "rebuilt_at")}
 
 
 class Database(contextlib.ExitStack):
@@ -36,8 +38,17 @@ class Database(contextlib.ExitStack):
         self.sql.run("COMMIT")
 
     def pass_time(self, seconds: int) -> None:
-        """Moves every stored time back. No process may be running."""
+        """Moves the stored times back. No process may be running."""
         raise NotImplementedError
+
+    def by_table(self, columns: list[tuple[str, str]], expression: str) -> list[tuple[str, str]]:
+        """Returns the assignments for each table. In the expression, @ stands for the column."""
+        fixed = TIMES_IN_JOB_IDS if self.sql.count("outbox_reservations") else set()
+        assignments: dict[str, list[str]] = {}
+        for table, column in columns:
+            if (table, column) not in fixed:
+                assignments.setdefault(table, []).append(f"{column} = {expression.replace('@', column)}")
+        return [(table, ", ".join(each)) for table, each in assignments.items()]
 
     def prepare_outage(self) -> None:
         """It may change `url`, so call it before any process starts."""
@@ -75,7 +86,7 @@ class Sqlite(Database):
         with self.transaction():
             for name, _ in triggers:  # They keep finished rows from changing.
                 self.sql.run(f"DROP TRIGGER {name}")
-            for table, assignments in by_table(
+            for table, assignments in self.by_table(
                     columns, f"strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1, 19), '-{seconds} seconds') || substr(@, 20)"):
                 self.sql.run(f"UPDATE {table} SET {assignments}")
             for _, definition in triggers:
@@ -92,14 +103,6 @@ class Sqlite(Database):
                 other.run("COMMIT")
                 other.run("BEGIN IMMEDIATE")
             yield
-
-
-def by_table(columns: list[tuple[str, str]], expression: str) -> list[tuple[str, str]]:
-    """Returns the assignments for each table. In the expression, @ stands for the column."""
-    assignments: dict[str, list[str]] = {}
-    for table, column in columns:
-        assignments.setdefault(table, []).append(f"{column} = {expression.replace('@', column)}")
-    return [(table, ", ".join(each)) for table, each in assignments.items()]
 
 
 class Server(Database):
@@ -132,7 +135,7 @@ class Postgres(Server):
             WHERE table_schema = 'public' AND table_type = 'BASE TABLE' AND data_type LIKE 'timestamp%'""")
         with self.transaction():
             self.sql.run("SET LOCAL session_replication_role = replica")  # No trigger fires.
-            for table, assignments in by_table(columns, f"@ - interval '{seconds} seconds'"):
+            for table, assignments in self.by_table(columns, f"@ - interval '{seconds} seconds'"):
                 self.sql.run(f"UPDATE {table} SET {assignments}")
 
 
@@ -152,7 +155,7 @@ class Mysql(Server):
             WHERE table_schema = database() AND table_type = 'BASE TABLE' AND data_type = 'datetime'
               AND generation_expression = ''""")
         with self.transaction():
-            for table, assignments in by_table(columns, f"@ - INTERVAL {seconds} SECOND"):
+            for table, assignments in self.by_table(columns, f"@ - INTERVAL {seconds} SECOND"):
                 self.sql.run(f"UPDATE {table} SET {assignments}")
 
 
