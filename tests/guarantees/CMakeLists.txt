@@ -30,6 +30,9 @@ function(guarantees_test name runner store)
   set_tests_properties(guarantees.${name} PROPERTIES
     TIMEOUT 900 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED "${runner}_client;${store}"
     ENVIRONMENT "${variables}")
+  if(arg_PART) # Each runs four cells at once, and several such tests together starve their handlers.
+    set_property(TEST guarantees.${name} PROPERTY PROCESSORS 2)
+  endif()
 endfunction()
 
 foreach(cell IN ITEMS program cpp python typescript go stdio:guarantees php:guarantees)
@@ -42,9 +45,8 @@ guarantees_test(cpp.postgres.hung_messages cpp postgres cells_test -k message_ha
 
 # The Java client has no SQLite.
 foreach(runner IN ITEMS program cpp python typescript go stdio php java)
-  foreach(store IN ITEMS postgres mysql)
-    guarantees_test(${runner}.${store} ${runner} ${store} PART guarantees cells_test)
-  endforeach()
+  guarantees_test(${runner}.postgres ${runner} postgres PART guarantees cells_test)
+  guarantees_test(${runner}.mysql ${runner} mysql PART guarantees-mysql cells_test)
 endforeach()
 
 guarantees_test(manual program sqlite manual_test)

@@ -17,8 +17,10 @@ from runners import PROGRAM
 
 ONE_AT_A_TIME = threading.Lock()
 MINUTES_AGO = "strftime('%Y-%m-%dT%H:%M:%f000Z', 'now', '-{} minutes')"
-# The id of a running job without a row is derived from these. If they moved, it would lose its receipt.
-TIMES_IN_JOB_IDS = {("outbox_events", "created_at"), ("outbox_subscribers", "rebuilt_at")}
+# The id of a running job without a row is derived from the first two, so it would lose its receipt if they moved.
+# The third must agree with the first.
+TIMES_OF_JOB_IDS = {("outbox_events", "created_at"), ("outbox_subscribers", "rebuilt_at"),
+                    ("outbox_owed", "newest_at")}
 
 
 class Database(contextlib.ExitStack):
@@ -43,7 +45,7 @@ class Database(contextlib.ExitStack):
 
     def by_table(self, columns: list[tuple[str, str]], expression: str) -> list[tuple[str, str]]:
         """Returns the assignments for each table. In the expression, @ stands for the column."""
-        fixed = TIMES_IN_JOB_IDS if self.sql.count("outbox_reservations") else set()
+        fixed = TIMES_OF_JOB_IDS if self.sql.count("outbox_reservations") else set()
         assignments: dict[str, list[str]] = {}
         for table, column in columns:
             if (table, column) not in fixed:

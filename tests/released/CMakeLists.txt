@@ -69,6 +69,8 @@ foreach(class Sqlite Postgres Mysql Mariadb)
     recorded_case(${class} apps_test the_same_with_the_holders_of_schema_36)
     recorded_case(${class} apps_test the_same_with_schema_39 Postgres)
     postrider_python_test(last_release_test.${class} PART upgrades FIXTURES ${store})
+    # Its writers keep a fixed rate, and the daemons need two cores to catch up with them.
+    set_property(TEST last_release_test.${class} PROPERTY RUN_SERIAL ON)
     set_property(TEST last_release_test.${class} APPEND PROPERTY FIXTURES_REQUIRED last_release)
     set_property(TEST last_release_test.${class} APPEND PROPERTY ENVIRONMENT "POSTRIDER_TEST_RELEASED=${release_folder}")
   endif()

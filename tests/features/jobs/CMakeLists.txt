@@ -121,6 +121,8 @@ if(POSTRIDER_HAS_MARIADB)
   postrider_database_test(subscriber_commands_test.OnMysql)
   postrider_database_test(reservations_test.OnMysql)
   postrider_database_test(subscribers_test.OnMysqlLedger PART faults)
+  # Its writer keeps a fixed rate, and each of its jobs opens a connection, which is costly on MySQL.
+  set_property(TEST subscribers_test.OnMysqlLedger PROPERTY RUN_SERIAL ON)
   postrider_database_test(subscribers_test.OnMariadb PART mariadb)
   postrider_database_test(subscriber_commands_test.OnMariadb PART mariadb)
   postrider_database_test(reservations_test.OnMariadb PART mariadb)
