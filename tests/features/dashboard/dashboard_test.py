@@ -564,7 +564,7 @@ class Dashboard(Browser, Sharded):
         job = self.cli_json("job", "enqueue", "ship", "--queue", "parcels")["id"]
         serve = self.start("serve")
         self.open(serve)
-        self.see("10,000 dead letters", "of about")
+        self.see("The route orders has 10000 dead letters.", "10,000", "of about")
         estimate = re.search(r"of about ([\d,]+) events", self.evaluate("document.body.innerText"))[1]
         self.assertAlmostEqual(int(estimate.replace(",", "")), 1_000_000, delta=5_000)
         for size, screen in SCREENS:
