@@ -1,4 +1,6 @@
 // expect: a handler cannot ask for this parameter
+#include <postrider/job_store_values.hpp>
+
 #include "packaging/compile_fail/handler_prelude.hpp"
 
 // an id that is none of the task's.
